@@ -59,7 +59,7 @@ public static class Decider
     internal static Decision Decide(ClusterState state, Command command, ImmutableArray<Feature> features) =>
         Decide(new Plan(state) { Features = features }, command);
 
-    /// <summary>For forecasts: all events at once, also if they need several entries of the log.</summary>
+    /// <summary>Decides all events at once, even if they need several entries of the log. For forecasts.</summary>
     internal static Decision DecideWhole(ClusterState state, Command command) =>
         Decide(new Plan(state) { EventsMax = int.MaxValue }, command);
 
@@ -138,7 +138,8 @@ public static class Decider
         return plan.ToDecision();
     }
 
-    /// <summary>For steps that may judge every slot. The next decision follows a full batch at once.</summary>
+    /// <summary>Skips a step if the batch is full, because the step may examine every slot. The next decision follows a
+    /// full batch at once.</summary>
     private static Step UnlessFull(Step step) =>
         (plan, view) =>
         {
@@ -150,7 +151,7 @@ public static class Decider
     {
         if (plan.State.Definition is null)
             plan.Refuse("the cluster is not configured yet");
-        // A configuration is applied alone, so it waits for the reports of fence agents, which are told once.
+        // A configuration is applied alone, so reports of fence agents go first: they are delivered only once.
         else if (!view.FenceReports.IsEmpty || !ApplyEdited.Run(plan, view))
         {
             foreach (var step in Pipeline)

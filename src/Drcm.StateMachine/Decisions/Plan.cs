@@ -11,7 +11,8 @@ namespace Drcm.StateMachine.Decisions;
 /// and one batch holds a death together with the takeovers that follow from it.</summary>
 internal sealed class Plan(ClusterState state)
 {
-    /// <summary>More would not fit a terminal. The last refusal says how many were left out.</summary>
+    /// <summary>Most refusals of a decision: more would not fit a terminal. The last refusal says how many were left
+    /// out.</summary>
     public const int RefusalsMax = 64;
 
     private readonly ImmutableArray<ReasonedEvent>.Builder _events = ImmutableArray.CreateBuilder<ReasonedEvent>();
@@ -85,7 +86,7 @@ internal sealed class Plan(ClusterState state)
     /// <summary>Makes the owner of a slot stop it, after the slots that need it.</summary>
     public void Revoke(SlotState slot, Cause cause) => Revoke([slot], cause, []);
 
-    /// <summary>The same for slots that move together.</summary>
+    /// <summary>Makes the owner stop slots that move together, after the slots that need them.</summary>
     /// <param name="names">Names of the slots for the sentence; none: the slot's own name is used.</param>
     public void Revoke(ImmutableArray<SlotState> slots, Cause cause, ImmutableArray<string> names)
     {
@@ -97,34 +98,11 @@ internal sealed class Plan(ClusterState state)
         if (slots.IsEmpty)
             return;
         var all = names.IsEmpty ? slots[0].Id.ToString() : Words.List(names);
-        if (slots.FirstOrDefault(s => KeptSlots.IsLeft(State, s)) is { } left)
+        var (stays, them) = names.Length > 1 ? ("stay", "them") : ("stays", "it");
+        var staying = $"{all} {stays} on {cause.Owner}";
+        if (WhyNotRevoke(slots, cause, staying, them) is { } why)
         {
-            Refuse(Sentences.Left(left), [.. slots.Select(s => s.Id)]);
-            return;
-        }
-        // What drcm may stop may be needed by something that it leaves as it is.
-        if (
-            cause.Code != CauseCode.Original
-            && slots.Where(s => Maintenance.Covers(State, s.Id)).ToArray() is [var maintained, ..]
-        )
-        {
-            Refuse(
-                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: "
-                    + $"{Maintenance.Why(State, maintained.Id)}",
-                [.. slots.Select(s => s.Id)]
-            );
-            return;
-        }
-        if (
-            cause.Target is not null
-            && slots.Select(s => Needs.Missing(this, s.Id, slots)).FirstOrDefault(m => m is not null) is { } missing
-        )
-        {
-            Refuse(
-                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {missing} has to run before another "
-                    + $"node can start {(names.Length > 1 ? "them" : "it")}",
-                [.. slots.Select(s => s.Id)]
-            );
+            Refuse(why, [.. slots.Select(s => s.Id)]);
             return;
         }
         foreach (var slot in slots)
@@ -132,11 +110,7 @@ internal sealed class Plan(ClusterState state)
         // The DataReel Cluster Manager starts the slots without asking, so waiting would not help.
         if (cause.Code != CauseCode.Original && Needs.StopUsers(this, slots) is { } user)
         {
-            Refuse(
-                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner} until {user} is stopped, "
-                    + $"which needs {(names.Length > 1 ? "them" : "it")}",
-                [.. slots.Select(s => s.Id)]
-            );
+            Refuse($"{staying} until {user} is stopped, which needs {them}", [.. slots.Select(s => s.Id)]);
             return;
         }
         if (
@@ -153,10 +127,28 @@ internal sealed class Plan(ClusterState state)
             );
     }
 
+    /// <summary>Why the slots have to stay on their owner; null: they may stop after their users.</summary>
+    private string? WhyNotRevoke(ImmutableArray<SlotState> slots, Cause cause, string staying, string them)
+    {
+        if (slots.FirstOrDefault(s => KeptSlots.IsLeft(State, s)) is { } left)
+            return Sentences.Left(left);
+        // One slot in maintenance keeps all of them running, because it may need the others.
+        if (
+            cause.Code != CauseCode.Original
+            && slots.Where(s => Maintenance.Covers(State, s.Id)).ToArray() is [var maintained, ..]
+        )
+            return $"{staying}: {Maintenance.Why(State, maintained.Id)}";
+        if (cause.Target is null)
+            return null;
+        return slots.Select(s => Needs.Missing(this, s.Id, slots)).FirstOrDefault(m => m is not null) is { } missing
+            ? $"{staying}: {missing} has to run before another node can start {them}"
+            : null;
+    }
+
     /// <summary>This decision stops the slot, now or after the slots that need it.</summary>
     public bool IsAboutToStop(SlotId slot) => _aboutToStop.Contains(slot);
 
-    /// <summary>There is still a reason for the planned move of a replicated database.</summary>
+    /// <summary>Notes that the switchover of a database is still wanted.</summary>
     public void KeepMoving(string database) => _moving.Add(database);
 
     public bool IsMoving(string database) => _moving.Contains(database);
@@ -171,16 +163,16 @@ internal sealed class Plan(ClusterState state)
             Note(_events[^1].Reason);
     }
 
-    /// <summary>The leader has to wait.</summary>
+    /// <summary>Records why the leader has to wait.</summary>
     /// <param name="slots">Slots that the refusal concerns.</param>
     public void Refuse(string why, params ImmutableArray<SlotId> slots) =>
         Refuse(new Refusal(RefusalCode.NotYet, why) { Slots = slots });
 
-    /// <summary>The leader has to wait.</summary>
+    /// <summary>Records why the leader has to wait.</summary>
     /// <param name="node">Node that the refusal concerns.</param>
     public void Refuse(string why, NodeId node) => Refuse(new Refusal(RefusalCode.NotYet, why) { Node = node });
 
-    /// <summary>An operator's command is refused.</summary>
+    /// <summary>Refuses an operator's command.</summary>
     public void Refuse(RefusalCode code, string why) => Refuse(new Refusal(code, why));
 
     public void Refuse(Refusal refusal)

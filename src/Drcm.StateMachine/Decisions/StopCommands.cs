@@ -7,7 +7,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary><c>drcm resource stop|start|restart</c>.</summary>
+/// <summary>Decides the commands <c>drcm resource stop|start|restart</c>.</summary>
 internal static class StopCommands
 {
     public static void Run(Plan plan, SwitchSlot command)
@@ -136,7 +136,8 @@ internal static class StopCommands
         plan.Note($"{Words.List(also)} {(also.Length == 1 ? "needs it, and stops" : "need it, and stop")} too");
     }
 
-    /// <summary>An operator's stop replaces that of the cluster, so that it lasts longer. A job's does not.</summary>
+    /// <summary>Whether the command sets or changes the slot's stop. An operator's stop replaces that of the cluster,
+    /// so that it lasts longer. A job's stop does not.</summary>
     private static bool ChangesStop(SwitchSlot command, SlotState slot) =>
         slot.Stop is not { RestartOn: null }
         || (
@@ -145,7 +146,7 @@ internal static class StopCommands
                 : command.Job is null
         );
 
-    /// <summary>Restarts the members of a group that are no databases, which have a command of their own.</summary>
+    /// <summary>Restarts the members of a group except its databases, which have a command of their own.</summary>
     private static void RestartOthers(Plan plan, ImmutableArray<SlotId> slots, string name, SwitchSlot command)
     {
         var others = slots.RemoveAll(s => WhyNotRestart(s) is not null);

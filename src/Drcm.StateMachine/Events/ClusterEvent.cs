@@ -18,15 +18,16 @@ public abstract record ClusterEvent
 /// <param name="File">The operator's file, unchanged, for every node; empty: nodes keep their files.</param>
 public sealed record ClusterConfigured(string Definition, string File = "") : ClusterEvent(EventTable.ClusterConfigured)
 {
-    /// <summary>The node on which an operator applied it; empty: it came from the nodes' own files, or the cluster has
-    /// an earlier feature level.</summary>
+    /// <summary>The node on which an operator applied the definition; empty: it came from the nodes' own files, or the
+    /// cluster has an earlier feature level.</summary>
     public string On { get; init; } = "";
 
-    /// <summary>The data for the new row of a database; null: none. Either both come into force, or neither.</summary>
+    /// <summary>The upgraded data for a database whose row changes; null: none. The row and the data come into force
+    /// together, or not at all.</summary>
     public UpgradedCopy? Upgraded { get; init; }
 
-    /// <summary>Does the longest part of applying it beforehand, on any thread: the node's loop sends no keep-alive
-    /// while it applies an entry.</summary>
+    /// <summary>Parses the definition ahead of time, on any thread. That is the longest part of applying this event,
+    /// and the node's loop sends no keep-alive while it applies an entry.</summary>
     public void Prepare()
     {
         if (DefinitionText.Read(Definition, out _) is { } definition)
@@ -41,7 +42,7 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
 public sealed record NodeStarted(NodeId Node, Incarnation Incarnation, string BootId, string Identity = "")
     : ClusterEvent(EventTable.NodeStarted)
 {
-    /// <summary>After a reboot: how long ago the node fell silent, if no quorum could declare it down.</summary>
+    /// <summary>After a reboot: how long ago the node became unreachable, if no quorum could declare it down.</summary>
     public TimeSpan Delay { get; init; }
 }
 
@@ -63,7 +64,7 @@ public sealed record NodeDown(NodeId Node, LogIndex Round, ImmutableArray<NodeId
 /// <summary>The node hands its slots over and takes none.</summary>
 public sealed record NodeStandby(NodeId Node, StandbyKind Kind) : ClusterEvent(EventTable.NodeStandby)
 {
-    /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
+    /// <summary>When the leader ends the standby; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
@@ -134,7 +135,7 @@ public sealed record FailuresCleared(SlotId Slot, NodeId Node) : ClusterEvent(Ev
 /// <summary>An operator wants the slot on a node.</summary>
 public sealed record MoveRequested(SlotId Slot, NodeId Target) : ClusterEvent(EventTable.MoveRequested)
 {
-    /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
+    /// <summary>When the leader ends the request; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
@@ -143,13 +144,13 @@ public sealed record MoveExpired(SlotId Slot) : ClusterEvent(EventTable.MoveExpi
 /// <summary>An operator wants the slot stopped, on every node, until <see cref="StartRequested"/>.</summary>
 public sealed record StopRequested(SlotId Slot) : ClusterEvent(EventTable.StopRequested)
 {
-    /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
+    /// <summary>When the leader ends the stop; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>Null: no job has asked for it.</summary>
+    /// <summary>The job that has asked for the stop; null: no job has.</summary>
     public JobMark? Job { get; init; }
 
-    /// <summary>It follows from <see cref="ClusterStopRequested"/>, and ends with that.</summary>
+    /// <summary>The stop follows from <see cref="ClusterStopRequested"/>, and ends when the cluster starts.</summary>
     public bool IsOfCluster { get; init; }
 }
 
@@ -174,7 +175,7 @@ public sealed record RestartDropped(SlotId Slot) : ClusterEvent(EventTable.Resta
 
 public sealed record MaintenanceEntered() : ClusterEvent(EventTable.MaintenanceEntered)
 {
-    /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
+    /// <summary>When the leader ends the maintenance; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
@@ -185,7 +186,7 @@ public sealed record MaintenanceLeft() : ClusterEvent(EventTable.MaintenanceLeft
 /// maintenance, too.</param>
 public sealed record PartMaintenanceEntered(string Name) : ClusterEvent(EventTable.PartMaintenanceEntered)
 {
-    /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
+    /// <summary>When the leader ends the maintenance; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
@@ -236,11 +237,11 @@ public sealed record LinkRestored(NodeId Node, string Link) : ClusterEvent(Event
 /// <param name="Why">A clause.</param>
 public sealed record NodeUnfit(NodeId Node, string What, string Why) : ClusterEvent(EventTable.NodeUnfit)
 {
-    /// <summary>It is about a database whose server does not start on that node. From feature level 5 on.</summary>
+    /// <summary>The server of a database does not start on that node. From feature level 5 on.</summary>
     public bool FailsToStart { get; init; }
 }
 
-/// <summary>A node can serve it again.</summary>
+/// <summary>A node can serve again what <see cref="NodeUnfit"/> has named.</summary>
 public sealed record NodeFit(NodeId Node, string What) : ClusterEvent(EventTable.NodeFit);
 
 /// <summary>Attempts to fence a node fail. Changes no state; it only informs every node.</summary>
@@ -279,8 +280,8 @@ public sealed record QuorumSoloLeft(NodeId Node) : ClusterEvent(EventTable.Quoru
 /// <param name="By">An operator, with the reason given.</param>
 public sealed record QuorumSoloConfirmed(NodeId Node, string By) : ClusterEvent(EventTable.QuorumSoloConfirmed);
 
-/// <summary>Both nodes of a pair continued alone, in generations with the same number (T5). This log belongs to the
-/// generation that counts.</summary>
+/// <summary>A split brain: both nodes of a pair continued alone, in generations with the same number (T5). This log
+/// belongs to the generation that counts.</summary>
 /// <param name="Node">The node whose generation lost.</param>
 /// <param name="Number">Number of both generations.</param>
 /// <param name="By">The run that had started the lost generation.</param>

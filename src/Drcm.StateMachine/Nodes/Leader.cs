@@ -18,8 +18,8 @@ internal sealed class Leader(
     Func<Command, Decision> decide
 )
 {
-    /// <summary>A proposal whose fate is unknown is decided again after this long; the expected version keeps it from
-    /// taking effect twice.</summary>
+    /// <summary>How long the leader waits for the result of a proposal before it decides again. The expected version
+    /// keeps a proposal from taking effect twice.</summary>
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Pause after a proposal without effect, so that a log engine that refuses proposals does not keep the
@@ -30,8 +30,8 @@ internal sealed class Leader(
     /// failback.</summary>
     private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>In a large cluster, news is collected for this long for each node. A decision after each message would
-    /// take all the time of the leader, and each entry costs every node some.</summary>
+    /// <summary>How long the leader of a large cluster collects reports before it decides, per node. A decision after
+    /// each message would take all its time, and each entry costs time on every node.</summary>
     private static readonly TimeSpan CollectingPerNode = TimeSpan.FromMilliseconds(1);
 
     private readonly LeaderClocks _clocks = new();
@@ -50,7 +50,7 @@ internal sealed class Leader(
     /// it, because each entry costs the takeover a write to the disks of a majority.</summary>
     private readonly List<Command> _fenceReports = [];
 
-    /// <summary>How many of them the proposal contains.</summary>
+    /// <summary>How many of the fence reports the pending proposal contains.</summary>
     private int _reportsProposed;
 
     private LogIndex _decidedAfter = LogIndex.None;
@@ -116,7 +116,7 @@ internal sealed class Leader(
     /// <summary>Decides again if the last decision waits for something, or if it is old.</summary>
     public void Tick(TimeSpan now) => _hasNews |= now >= _restsUntil;
 
-    /// <summary>A message with news causes a decision at once, not at the next tick.</summary>
+    /// <summary>Requests a decision at once, not at the next tick, if the message has anything new.</summary>
     public void Hear(Message message) =>
         _hasNews |= message switch
         {
@@ -168,9 +168,9 @@ internal sealed class Leader(
         if (lease.View.IsLarge)
             _collectsUntil = now + (CollectingPerNode * _state.Definition.Nodes.Length);
         var decision = decide(new Observe(View(now)));
-        // Only with a lease: without one there may be another leader, and the node may be back in its log. The agent
-        // runs while the node's death is still being written: a majority has stopped renewing its lease, so nothing can
-        // change the decision.
+        // Fences only with a lease: without one there may be another leader, and the node may be back in its log. The
+        // agent runs while the node's death is still being written: a majority has stopped renewing its lease, so
+        // nothing can change the decision.
         if (decision.FenceStep is { } fence && !fencing.IsRunning && pair.MayStart(now))
             fencing.Begin(fence);
         if (Propose(now, decision, _actor))
@@ -249,7 +249,8 @@ internal sealed class Leader(
         _refusalsNoted = new SortedSet<string>(refusals, StringComparer.Ordinal);
     }
 
-    /// <summary>A voter reports its expiry for as long as the node stays away. That is no news.</summary>
+    /// <summary>Whether an expiry still needs a decision. A voter repeats it for as long as the node stays
+    /// down.</summary>
     private bool IsOpen(Expiry expiry) =>
         expiry.IsHeard || _state.Nodes.GetValueOrDefault(expiry.Node)?.Status == NodeStatus.Up;
 

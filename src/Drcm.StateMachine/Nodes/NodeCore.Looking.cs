@@ -35,14 +35,14 @@ public partial class NodeCore
     /// <summary>Floating addresses that the other node of the pair holds according to the log.</summary>
     public IEnumerable<string> HeldByPeer => Peer is { } peer ? Pairs.AddressesHeldBy(State, peer) : [];
 
-    /// <summary>A tenth of D: how long a sample may take.</summary>
+    /// <summary>The timeout of a sample of the arbitrator and the other node: a tenth of D.</summary>
     public TimeSpan SampleInterval => _pair.SampleInterval;
 
     /// <summary>As <see cref="PairCore.LastWord"/>; null as well while this node changes generations.</summary>
     public AnswerMessage? LastWord => _generations.IsBeginning ? null : _pair.LastWord;
 
-    /// <summary>Why this node may start nothing although it belongs to such a pair: a clause for people, with the
-    /// remedy. Null: it may, or there is no such pair.</summary>
+    /// <summary>Why this node may start nothing although it has a <see cref="Peer"/>: a clause for people, with the
+    /// remedy. Null: it may, or it has no peer.</summary>
     public string? WhyNotAlone(TimeSpan now) =>
         Peer is not { } peer || (_pair.MayStart(now) && !(IsPeerJoining && _lease.LeaderHint is null)) ? null
         : _pair.Obstacle == SoloObstacle.Heard && WhyNoSharedLog(now, peer) is { } lost ? lost
@@ -53,7 +53,8 @@ public partial class NodeCore
             _pair.RowNeeded
         );
 
-    /// <summary>A clause with the remedy; null: both nodes have the spools that the log knows.</summary>
+    /// <summary>Which node of the pair has lost its spool, as a clause with the remedy; null: both have the spools that
+    /// the log knows.</summary>
     private string? WhyNoSharedLog(TimeSpan now, NodeId peer)
     {
         var reports = _lease.HeardReports(now);

@@ -98,8 +98,8 @@ public partial class NodeCore
     /// <summary>When <see cref="Tick"/> is due if there is no other input before.</summary>
     public TimeSpan NextWake { get; private set; }
 
-    /// <summary>Call this at least once in every interval, after all waiting messages were passed to
-    /// <see cref="Receive"/> (O20).</summary>
+    /// <summary>Does the work that is due by time. Call this at least once in every interval, after all waiting
+    /// messages were passed to <see cref="Receive"/> (O20).</summary>
     public void Tick(TimeSpan now) => Take(now, () =>
         {
             _pair.Tick(now);
@@ -137,8 +137,8 @@ public partial class NodeCore
             }
         });
 
-    /// <summary>Every input goes through here: what a pause has made unsafe comes before it, and the steps that follow
-    /// from it come after it.</summary>
+    /// <summary>Handles any input: first releases what a pause has made unsafe, then applies the input, then lets all
+    /// parts act.</summary>
     private void Take(TimeSpan now, Action input)
     {
         ReleaseAfterPause(now);
@@ -209,8 +209,9 @@ public partial class NodeCore
 
     private protected virtual Generation? NewerHistory => _lease.View.Histories.Newer;
 
-    /// <summary>A node that has stepped down still leads its own log until it has copied the other one. A promotion
-    /// there would acknowledge rows that are then set aside.</summary>
+    /// <summary>Decides a command, or refuses it if a newer history exists. A node that has stepped down still leads
+    /// its own log until it has copied the other one. A primary promoted there would acknowledge commits that are then
+    /// set aside.</summary>
     private Decision DecideInOwnHistory(Command command) =>
         NewerHistory is { } newer
             ? new Decision(
@@ -240,7 +241,7 @@ public partial class NodeCore
     private void GoAlone(bool hasWatched) =>
         _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 
-    /// <summary>T5: the other node has the newer history. Exclusive resources are released first.</summary>
+    /// <summary>Joins the other node's history if that is newer (T5). Exclusive resources are released first.</summary>
     private void GiveWay()
     {
         if (_lease.View.Histories.IsDiscarded && !_isDiscarded)
@@ -251,7 +252,7 @@ public partial class NodeCore
         if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay)
             return;
         _held.EndInherited();
-        // A discarded node gets no other log, and without one it would never look.
+        // A discarded node gets no other log, and without one it would never probe for leftover resources.
         if (_isDiscarded && _reconciler.WaitsToLook)
             return;
         if (!_reconciler.HoldsExclusive && !_reconciler.IsActing)
@@ -330,7 +331,7 @@ public partial class NodeCore
             Databases =
                 State.Level >= FeatureLevel.Fourth ? _host.Databases
                 : State.Level < FeatureLevel.Third ? []
-                : [.. _host.Databases.Select(copy => copy with { LacksTablespace = false })],
+                : [.. _host.Databases.Select(replica => replica with { LacksTablespace = false })],
             Disks = State.Level >= FeatureLevel.Third ? _host.Disks : [],
         };
         if (_reported is not null && NodeReports.AreEqual(_reported, report))
@@ -354,8 +355,8 @@ public partial class NodeCore
         _leaseOutputs.Clear();
     }
 
-    /// <summary>O20: after a pause longer than the lease, exclusive resources are released first. The lease has ended
-    /// by now, and the reconciler acts on that before any message that waited during the pause is read.</summary>
+    /// <summary>Releases exclusive resources after a pause longer than the lease (O20). The lease has ended by now, and
+    /// the reconciler acts on that before any message that waited during the pause is read.</summary>
     private void ReleaseAfterPause(TimeSpan now)
     {
         if (_lastStep is { } last && State.Definition is { } definition && now - last > definition.Timing.Lease)

@@ -13,8 +13,8 @@ public enum ActionKind
     /// they count as acquiring actions.</summary>
     Monitor,
 
-    /// <summary>Checks whether the resource is on this node, and never acquires anything. Requested after the daemon's
-    /// start, and when somebody may have started the resource without drcm.</summary>
+    /// <summary>A probe: checks whether the resource is on this node, and never acquires anything. Requested after the
+    /// daemon's start, and when somebody may have started the resource without drcm.</summary>
     Look,
 }
 
@@ -75,11 +75,11 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// <summary>False: the action changed nothing. A resource that was not here before is not here now.</summary>
     public bool HasBegun { get; init; } = true;
 
-    /// <summary>For a look: sockets, timers and paths that would start the service again, separated by
-    /// blanks.</summary>
+    /// <summary>For <see cref="ActionKind.Look"/>: sockets, timers and paths that would start the service again,
+    /// separated by blanks.</summary>
     public string Triggers { get; init; } = "";
 
-    /// <summary>For a look: false if nothing can show whether the resource is here.</summary>
+    /// <summary>For <see cref="ActionKind.Look"/>: false if nothing can show whether the resource is here.</summary>
     public bool IsKnown { get; init; } = true;
 
     /// <summary>Another attempt on this node will fail too, unless the node or the row changes. If that is true of a
@@ -110,8 +110,8 @@ public interface IReconcilerEffects
 
     void Run(ActionRequest request);
 
-    /// <summary>The resource starts here as soon as others run. Whatever takes time and changes nothing can be done
-    /// now. Its start may also never come.</summary>
+    /// <summary>Prepares the start of a resource that waits for others: does whatever takes time and changes nothing.
+    /// The start may never come.</summary>
     void Prepare(ResourceDefinition resource) { }
 
     /// <summary>Ends a running action at once; its result still comes.</summary>

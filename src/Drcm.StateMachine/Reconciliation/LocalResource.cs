@@ -59,7 +59,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Members of the same group that start before this one.</summary>
     public ImmutableArray<ResourceId> Before { get; private set; } = [];
 
-    /// <summary>It has to stop before an exclusive resource can be released.</summary>
+    /// <summary>The resource uses an exclusive one, and has to stop before that can be released.</summary>
     public bool UsesExclusive { get; private set; }
 
     /// <summary>The resource is a member of a group. Then the order of the group applies, not that of the
@@ -76,10 +76,11 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The lost lease for which the resource is being stopped; null: there is none.</summary>
     public LeaseLoss? StoppedFor { get; set; }
 
-    /// <summary>The log has promoted this node's copy of the database.</summary>
+    /// <summary>The log has promoted this node's replica of the database.</summary>
     public bool IsPromoted { get; set; }
 
-    /// <summary>Its stop ends the server of the database, because an operator or a job has stopped that.</summary>
+    /// <summary>The resource's stop also ends the database server, because an operator or a job has stopped the
+    /// database.</summary>
     public bool EndsServer { get; set; }
 
     public bool IsKillSent { get; set; }
@@ -93,8 +94,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Why its agent calls the running resource degraded; null: it does not.</summary>
     public string? Degraded { get; set; }
 
-    /// <summary>The program of an application has ended, and its row does not have it started again. Null: it runs, as
-    /// far as known.</summary>
+    /// <summary>How the program of an application has ended, if its row allows no restart. Null: it runs, as far as
+    /// known.</summary>
     public Halt? Ended { get; set; }
 
     /// <summary>The resource is stopped only to be started again under the same token, so the stop does not finish the
@@ -158,17 +159,17 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The node gives the resource up, but it runs on until a slower one has stopped.</summary>
     public bool GoesOn { get; set; }
 
-    /// <summary>The resource must still be checked, after the daemon's start or because somebody may have added
+    /// <summary>The resource must still be probed, after the daemon's start or because somebody may have added
     /// it.</summary>
     public bool NeedsLook { get; set; }
 
-    /// <summary>That check has found the resource. It is not decided yet whether drcm started it.</summary>
+    /// <summary>A probe has found the resource. It is not decided yet whether drcm started it.</summary>
     public bool IsFound { get; set; }
 
     public bool MayBeHere => Phase != LocalPhase.Absent || NeedsLook || Action is { Kind: not ActionKind.Look };
 
-    /// <summary>According to its newest row, this is a service that only one node at a time runs, and that this node
-    /// may run.</summary>
+    /// <summary>The node polls whether the resource runs without drcm. By its newest row, it is a service that only one
+    /// node at a time runs, and that this node may run.</summary>
     public bool IsLookedFor { get; private set; }
 
     /// <summary>This daemon knows whether the resource runs here: the script has reported it, or drcm itself has run
@@ -183,17 +184,17 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The resource runs here, but was started without drcm.</summary>
     public bool IsForeign { get; set; }
 
-    /// <summary>Sockets, timers and paths that would start it again, separated by blanks.</summary>
+    /// <summary>Sockets, timers and paths that would start the foreign instance again, separated by blanks.</summary>
     public string ForeignTriggers { get; set; } = "";
 
-    /// <summary>Such a copy was found, and the log does not have it yet. Until then it is reported, also if it is
-    /// stopped before there is a leader, as at boot.</summary>
+    /// <summary>A foreign instance was found, and the log does not have it yet. Until then it is reported, also if it
+    /// is stopped before there is a leader, as at boot.</summary>
     public bool IsForeignUntold { get; set; }
 
-    /// <summary>The resource is in maintenance, or was until now and has not been looked at since.</summary>
+    /// <summary>The resource is in maintenance, or was until now and has not been checked since.</summary>
     public bool IsMaintained { get; set; }
 
-    /// <summary>The resource was looked at after the end of the maintenance.</summary>
+    /// <summary>The resource was checked after the end of the maintenance.</summary>
     public bool IsLookedAtLast { get; set; }
 
     /// <summary>Somebody has stopped the resource during the maintenance.</summary>
@@ -216,7 +217,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     private bool _wasLookedFor;
 
-    /// <summary>The host may have something exclusive of which drcm has no record.</summary>
+    /// <summary>Requests one probe of an exclusive resource other than a service, because the host may have it without
+    /// a record by drcm.</summary>
     public void LookOnce()
     {
         if (_wasLookedFor || Started is not null || IsStoppedByHand)
@@ -261,7 +263,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
             && ReleaseRules.MayRun(node, Id);
     }
 
-    /// <summary>From now on, something of the resource may be here.</summary>
+    /// <summary>Records that the resource, or a part of it, may be on this node from now on.</summary>
     /// <param name="started">The row by which it was started.</param>
     public void BeHere(ResourceDefinition started)
     {
@@ -278,10 +280,10 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
         _counted = failures;
     }
 
-    /// <summary>A check has shown whether it runs on this node.</summary>
+    /// <summary>Records that a check has shown whether the resource runs on this node.</summary>
     public void BeKnown(TimeSpan nextAsk) => (IsAsked, NextAsk) = (true, nextAsk);
 
-    /// <summary>A check has shown that the resource is stopped.</summary>
+    /// <summary>Records that the resource is stopped.</summary>
     public void BeGone()
     {
         Phase = LocalPhase.Absent;

@@ -3,7 +3,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>One step for one resource.</content>
+/// <content>Chooses and begins the next action for one resource: probe, start, monitor or stop.</content>
 public partial class Reconciler
 {
     private void Advance(
@@ -50,27 +50,19 @@ public partial class Reconciler
                 if (slot is not null && MayStart(resource, input, wanted, isBarred))
                     Start(resource, slot);
                 break;
-            case LocalPhase.Starting:
-            case LocalPhase.Running:
+            case LocalPhase.Starting or LocalPhase.Running:
                 if ((mustRelease || isToGiveWay) && Stays(resource, input, mustRelease))
-                    Distrust(resource, input, mustRelease);
+                    MarkPendingRelease(resource, input, mustRelease);
                 else if (mustRelease)
                     Release(resource, input);
                 else if (isBarred)
                     break;
                 else if (isToGiveWay)
                     StopInOrder(resource, input, slot, effects);
-                else if (resource.IsStoppedFirst && IsNeeded(resource))
-                    break;
-                else if (resource.IsStoppedFirst)
-                    Restart(resource, "what is left of its last start");
-                else if (resource.Phase == LocalPhase.Running)
-                    Watch(resource, slot!, input);
-                else if (!resource.IsOutdated && MayStart(resource, input, wanted, isBarred))
-                    Start(resource, slot!);
+                else
+                    KeepRunning(resource, input, wanted, slot!);
                 break;
-            case LocalPhase.Stopping:
-            case LocalPhase.Unknown:
+            case LocalPhase.Stopping or LocalPhase.Unknown:
                 if (input.Now >= resource.NextStop)
                     Stop(resource, "the last stop failed", mustRelease ? ReleaseLimit(resource, input) : null);
                 else
@@ -81,16 +73,34 @@ public partial class Reconciler
         }
     }
 
-    /// <summary>The resource is not stopped yet: another one has to stop first, or it is about to fail back to this
-    /// node. When a lease ends, addresses and crontabs are stopped at once. So they are when the daemon ends in a
-    /// maintenance, which keeps the others running.</summary>
+    /// <summary>Monitors a resource that stays on this node, or repeats its start.</summary>
+    private void KeepRunning(
+        LocalResource resource,
+        ReconcilerInput input,
+        Dictionary<ResourceId, SlotState> wanted,
+        SlotState slot
+    )
+    {
+        if (resource.IsStoppedFirst && IsNeeded(resource))
+            return;
+        if (resource.IsStoppedFirst)
+            Restart(resource, "what is left of its last start");
+        else if (resource.Phase == LocalPhase.Running)
+            Watch(resource, slot, input);
+        else if (!resource.IsOutdated && MayStart(resource, input, wanted, isBarred: false))
+            Start(resource, slot);
+    }
+
+    /// <summary>Whether the resource's stop has to wait: another resource has to stop first, or this one is about to
+    /// fail back to this node. Addresses and crontabs do not wait when a lease ends, or when the daemon ends in a
+    /// maintenance, which keeps the other resources running.</summary>
     private bool Stays(LocalResource resource, ReconcilerInput input, bool mustRelease) =>
         !((mustRelease || (input.IsClosing && resource.IsMaintained)) && resource.Id.Kind.IsAlwaysExclusive())
         && (IsNeeded(resource) || AwaitsServer(resource) || ComesBack(resource, input));
 
-    /// <summary>At the end of a lease, a resource that must be released may still have to wait for others. The guard
-    /// may release it meanwhile. So after a new lease it is checked again, or stopped anyway.</summary>
-    private static void Distrust(LocalResource resource, ReconcilerInput input, bool mustRelease)
+    /// <summary>Marks a resource that must be released at the end of a lease, but still waits for others. The guard may
+    /// release it meanwhile. So after a new lease it is checked again, or stopped anyway.</summary>
+    private static void MarkPendingRelease(LocalResource resource, ReconcilerInput input, bool mustRelease)
     {
         if (!mustRelease)
             return;
@@ -183,8 +193,8 @@ public partial class Reconciler
             && resource.Id.Kind != ResourceKind.Ip;
     }
 
-    /// <summary>Starts and monitors need a lease of this incarnation (O1). For an exclusive resource there must also be
-    /// a guard, which releases it if the daemon is killed or frozen (O16).</summary>
+    /// <summary>Whether a start or monitor may run. Both need a lease of this incarnation (O1). For an exclusive
+    /// resource there must also be a guard, which releases it if the daemon is killed or frozen (O16).</summary>
     private protected virtual bool MayAcquire(ResourceDefinition row, ReconcilerInput input) =>
         input is { HoldsLease: true, MayStart: true } && (input.IsGuarded || !row.IsExclusive);
 
@@ -307,8 +317,8 @@ public partial class Reconciler
         Begin(resource, ActionKind.Monitor, slot.Id, slot.Token, "monitor");
     }
 
-    /// <summary>All addresses of this host are read in one batch, so their monitors are due at the same moments. Other
-    /// monitors stay spread over the interval.</summary>
+    /// <summary>When the next monitor is due. All addresses of this host are read in one batch, so their monitors are
+    /// due at the same moments. Other monitors stay spread over the interval.</summary>
     private TimeSpan NextMonitorOf(LocalResource resource, ReconcilerInput input)
     {
         var interval = MonitorInterval(resource, input.State);

@@ -3,8 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>Resources that start after others and stop before them: users of file systems, and members of groups. No
-/// time limit replaces that order. What is particular to file systems follows.</content>
+/// <content>The order of resources that start after others and stop before them: users of file systems, and members of
+/// groups. No timeout overrides that order. The special rules for file systems are at the end.</content>
 public partial class Reconciler
 {
     /// <summary>For each resource, those that start after it, or once did.</summary>
@@ -21,8 +21,8 @@ public partial class Reconciler
         }
     }
 
-    /// <summary>Whether all resources that it starts after run here and will stay. A faulty crontab delays no other
-    /// resource.</summary>
+    /// <summary>Whether all resources that this one starts after run here and will stay. A faulty crontab delays no
+    /// other resource.</summary>
     private protected virtual bool HasAllBefore(LocalResource resource, Dictionary<ResourceId, SlotState> wanted) =>
         FirstMissing(resource, wanted) is null;
 
@@ -45,8 +45,8 @@ public partial class Reconciler
         return null;
     }
 
-    /// <summary>The address of a database starts while its replica is promoted, so that clients wait only for the
-    /// slower of the two.</summary>
+    /// <summary>Whether the resource is an address that may start while its database is being promoted. Clients then
+    /// wait only for the slower of the two.</summary>
     private bool StartsBeside(LocalResource resource, ResourceId member) =>
         resource.Id.Kind == ResourceKind.Ip
         && _resources.GetValueOrDefault(member)
@@ -72,8 +72,8 @@ public partial class Reconciler
         return awaited;
     }
 
-    /// <summary>A program may read files of its user before it starts, and these may be on a file system that is still
-    /// to be mounted.</summary>
+    /// <summary>Prepares the resource's start, once for each token. Except for an address, that waits until its file
+    /// systems are mounted, because a program may read its user's files from them before it starts.</summary>
     private void PrepareOnce(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         var token = wanted[resource.Id].Token;
@@ -121,8 +121,8 @@ public partial class Reconciler
                 )
             : !IsSettled(needed.Id, wanted);
 
-    /// <summary>An exclusive resource that it needs is here, and can be released only after this one has stopped.
-    /// Addresses and crontabs never wait.</summary>
+    /// <summary>Whether the resource needs an exclusive one that is here, and that can be released only after this one
+    /// has stopped. Addresses and crontabs never wait.</summary>
     private bool NeedsExclusive(LocalResource resource) =>
         resource
             .Uses.Concat(resource.Before)
@@ -132,7 +132,7 @@ public partial class Reconciler
                 && needed is { Started: not null, Here.IsExclusive: true }
             );
 
-    /// <summary>A resource that has to stop first may still be here.</summary>
+    /// <summary>Whether another resource may still be here that has to stop before this one.</summary>
     private bool IsNeeded(LocalResource resource) =>
         _followers.TryGetValue(resource.Id, out var followers)
         && followers.Any(id =>
@@ -141,16 +141,17 @@ public partial class Reconciler
             && (r.Before.Contains(resource.Id) || (r.Uses.Contains(resource.Id) && IsBoundTo(r, resource)))
         );
 
-    /// <summary>The address of a database stops after its server, and so after the members between the two. Otherwise
-    /// clients would not learn that their sessions have ended, and the server would wait for those that read its WAL.
-    /// </summary>
+    /// <summary>Whether an address stops after an earlier member of its group. The address of a database stops after
+    /// its server, and so after the members between the two. Otherwise clients would not learn that their sessions have
+    /// ended, and the server would wait for those that read its WAL.</summary>
     private bool Outlasts(LocalResource address, LocalResource member) =>
         address.Id.Kind == ResourceKind.Ip
         && member.Id.Kind != ResourceKind.Ip
         && address.Before.Contains(member.Id)
         && (member.EndsServer || member.Before.Any(id => _resources.GetValueOrDefault(id)?.EndsServer == true));
 
-    /// <summary>A stop that fails may keep the server running for long, so the address does not wait then.</summary>
+    /// <summary>Whether an address waits for its database server to stop. It does not wait after a failed stop, which
+    /// may keep the server running for long.</summary>
     private bool AwaitsServer(LocalResource address) =>
         address
             .Before.Select(_resources.GetValueOrDefault)
@@ -163,8 +164,9 @@ public partial class Reconciler
     /// <summary>The longest stop timeout among those users of a resource that this node gives up.</summary>
     private readonly Dictionary<ResourceId, TimeSpan> _longestStops = [];
 
-    /// <summary>A file system that moves has to wait for its slowest user, and its users can start elsewhere only after
-    /// it. So users with a shorter stop timeout go on until those with a longer one have stopped.</summary>
+    /// <summary>Keeps the users of a file system running until those with a longer stop timeout have stopped. A file
+    /// system that moves has to wait for its slowest user anyway, and its users can start elsewhere only after
+    /// it.</summary>
     private void LetQuickUsersGoOn(TimeSpan now)
     {
         _longestStops.Clear();
@@ -211,8 +213,8 @@ public partial class Reconciler
     private static bool IsBoundTo(LocalResource resource, LocalResource used) =>
         used.Id.Kind != ResourceKind.Filesystem || used.Here.IsExclusive || resource.Before.Contains(used.Id);
 
-    /// <summary>A resource that still has to stop because a lease ended is not settled: a resource that starts after it
-    /// would delay that stop indefinitely.</summary>
+    /// <summary>Whether the resource runs here and will stay. One that still has to stop because a lease ended is not
+    /// settled: a resource that starts after it would delay that stop indefinitely.</summary>
     private bool IsSettled(ResourceId id, Dictionary<ResourceId, SlotState> wanted) =>
         _resources.TryGetValue(id, out var resource)
         && resource is { Phase: LocalPhase.Running, IsOutdated: false, IsToRelease: false }
@@ -230,8 +232,9 @@ public partial class Reconciler
     private static bool IsOccupied(SlotState slot, ReconcilerInput input) =>
         slot.IsOccupied && !input.Mounted.IsDefault && input.Mounted.Contains(slot.Id.Resource);
 
-    /// <summary>A file system that is mounted without a record by drcm was mounted by somebody else, unless the log has
-    /// assigned it to this node. It is left alone and reported.</summary>
+    /// <summary>Handles a file system that is mounted without a record by drcm. Unless the log has assigned it to this
+    /// node, somebody else has mounted it, so it is left alone and reported. True while that cannot be decided
+    /// yet.</summary>
     /// <param name="isBarred">The log is still being read.</param>
     private bool IsLeftAlone(LocalResource resource, ReconcilerInput input, bool isBarred)
     {

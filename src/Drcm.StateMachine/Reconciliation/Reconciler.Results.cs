@@ -299,11 +299,12 @@ public partial class Reconciler
             ActionOutcome.Killed => "was ended",
         };
 
-    /// <summary>After this many ends in a row, only the regular monitor checks the resource. Otherwise the node would
-    /// do nothing else if each monitor starts the resource and it ends again.</summary>
+    /// <summary>How many process exits in a row trigger a monitor at once; after that, only the regular monitor runs.
+    /// Otherwise the node would do nothing else if each monitor starts the resource and it ends again.</summary>
     private const int EndsMax = 5;
 
-    /// <summary>Two ends with more time between them are not related.</summary>
+    /// <summary>The longest time between two process exits, or removals of an address, that count as in a
+    /// row.</summary>
     internal static readonly TimeSpan EndsSpan = TimeSpan.FromMinutes(1);
 
     /// <summary>A process of a running resource has ended. The monitor is due at once and decides whether that is a
@@ -328,9 +329,9 @@ public partial class Reconciler
             ProcessEnded(now, id);
     }
 
-    /// <summary>The monitor has started the resource again, or has run too early to notice that it is gone. So the next
-    /// monitor follows soon, as after a start. If a process ends while a monitor runs, the next one is due at
-    /// once.</summary>
+    /// <summary>Schedules another monitor soon after a process has ended, as after a start. The last monitor has
+    /// started the resource again, or has run too early to notice that it is gone. If a process ends while a monitor
+    /// runs, the next one is due at once.</summary>
     private static void ConfirmAfterEnd(LocalResource resource, TimeSpan now)
     {
         if (!resource.HasEnded || resource.NextMonitor <= now)
@@ -365,7 +366,8 @@ public partial class Reconciler
             Notices.Notice(now, id, AddressTrouble.Added, detail);
     }
 
-    /// <summary>Another program has removed the address. That is no fault of this node.</summary>
+    /// <summary>Schedules the start of an address that another program has removed. That is no fault of this
+    /// node.</summary>
     private void PutBack(LocalResource resource, TimeSpan now, ActionResult result, IReconcilerEffects effects)
     {
         resource.MonitorFailures = 0;
@@ -381,10 +383,8 @@ public partial class Reconciler
             extra > 0 ? AddressTrouble.RemovedOften : AddressTrouble.Removed,
             Words.Clip(result.Detail)
         );
-        effects.Note(
-            $"{result.Detail}: "
-                + "put back "
-                + $"{(pause > TimeSpan.Zero ? $"in {pause.TotalSeconds:0} s, because that happens again and again" : "at once")}"
-        );
+        var timing =
+            pause > TimeSpan.Zero ? $"in {pause.TotalSeconds:0} s, because that happens again and again" : "at once";
+        effects.Note($"{result.Detail}: put back {timing}");
     }
 }

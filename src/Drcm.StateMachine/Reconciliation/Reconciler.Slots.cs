@@ -43,14 +43,13 @@ public partial class Reconciler
         return records[^1];
     }
 
-    /// <summary>One for each home of the resource whose slot this node has had.</summary>
+    /// <summary>The records of a resource: one for each of its slots that this node has had.</summary>
     private List<SlotRecord> RecordsOf(ResourceId id) =>
         _records.TryGetValue(id, out var records) ? records : _records[id] = [];
 
     private protected virtual bool IsFinished(SlotState slot) => Record(slot).IsFinished;
 
-    /// <summary>A revoked slot is finished when its resource is stopped, or continues to run for another slot that has
-    /// absorbed it.</summary>
+    /// <summary>Finishes each revoked slot whose resource is stopped, or continues to run for another slot.</summary>
     private void FinishRevoked(ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         if (!IsIntroduced(input.State))
@@ -77,8 +76,8 @@ public partial class Reconciler
         {
             if (slot.Owner != _self)
             {
-                if (left.FirstOrDefault(r => r.Id == slot.Id.Resource) is { } copy)
-                    reports.Add(Left(slot.Id, copy));
+                if (left.FirstOrDefault(r => r.Id == slot.Id.Resource) is { } instance)
+                    reports.Add(Left(slot.Id, instance));
                 continue;
             }
             var record = Record(slot);
@@ -98,15 +97,15 @@ public partial class Reconciler
         Reports = reports.ToImmutable();
     }
 
-    /// <summary>A copy that this node still has to stop, while the slot is elsewhere. The leader moves the slot here
-    /// only if no other node can run it.</summary>
-    private static SlotReport Left(SlotId slot, LocalResource copy) =>
+    /// <summary>The report of an instance that this node still has to stop, while the slot is elsewhere. The leader
+    /// moves the slot here only if no other node can run it.</summary>
+    private static SlotReport Left(SlotId slot, LocalResource instance) =>
         new(
             slot,
-            copy.Token,
-            copy.Phase == LocalPhase.Unknown ? RunPhase.Unknown : RunPhase.Stopping,
+            instance.Token,
+            instance.Phase == LocalPhase.Unknown ? RunPhase.Unknown : RunPhase.Stopping,
             0,
-            copy.StopFailures > 0 ? copy.StopProblem ?? "" : ""
+            instance.StopFailures > 0 ? instance.StopProblem ?? "" : ""
         );
 
     private RunPhase PhaseOf(SlotState slot, SlotRecord record)
@@ -128,8 +127,8 @@ public partial class Reconciler
 
     private static bool IsToStop(SlotState slot) => slot.Phase is SlotPhase.Revoked or SlotPhase.Releasing;
 
-    /// <summary>One step may create work for the next one. After this many steps with the same inputs, nothing is left
-    /// to do.</summary>
+    /// <summary>How many steps with the same inputs leave nothing to do. One step may create work for the next
+    /// one.</summary>
     private const int StepsUntilQuiet = 3;
 
     /// <summary>Input of the last step; <see cref="_nextStep"/> also belongs to that step.</summary>

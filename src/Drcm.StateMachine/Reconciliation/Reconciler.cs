@@ -43,7 +43,8 @@ public partial class Reconciler
     /// <summary>Resources that this node must stop, according to the inputs of this step.</summary>
     private readonly List<LocalResource> _unwanted = [];
 
-    /// <summary>Those of them that may be here. Each start looks at them; the others may be thousands.</summary>
+    /// <summary>The unwanted resources that may be here. Each start checks only these; the others may be
+    /// thousands.</summary>
     private readonly List<LocalResource> _leaving = [];
 
     private readonly OwnSlots _ownSlots;
@@ -72,8 +73,8 @@ public partial class Reconciler
     /// <summary>Something exclusive runs here or may run (O5).</summary>
     public bool HoldsExclusive => _adopted.Count > 0 || Awake.Any(r => r.MayBeHere && r.Here.IsExclusive);
 
-    /// <summary>No action runs or waits, and nothing exclusive may run, apart from those of these resources whose stop
-    /// still fails.</summary>
+    /// <summary>Whether no action runs or waits, and nothing exclusive may run, except those of
+    /// <paramref name="unstopped"/> whose stop still fails.</summary>
     public bool HasReleasedAllBut(ImmutableArray<ResourceId> unstopped) =>
         _adopted.Count == 0
         && Awake.All(r =>
@@ -157,7 +158,7 @@ public partial class Reconciler
             resource.NextMonitor = now;
     }
 
-    /// <summary>The daemon has asked systemd which rows stand for the same unit.</summary>
+    /// <summary>Takes systemd's answer about which rows stand for the same unit.</summary>
     internal void UnitsSeen(UnitNames units) => _units = units;
 
     /// <summary>The node is still reading old log entries, and must not start or stop anything because of

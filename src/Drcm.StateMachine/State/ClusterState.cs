@@ -14,7 +14,7 @@ public sealed record ClusterState
     /// <summary>Index of the newest effective entry. The next append must expect this index.</summary>
     public LogIndex Version { get; init; }
 
-    /// <summary>Null until the first <c>cluster.configured</c>.</summary>
+    /// <summary>The configuration in force; null until the first <c>cluster.configured</c>.</summary>
     public ClusterDefinition? Definition { get; init; }
 
     /// <summary>Canonical text of <see cref="Definition"/>.</summary>
@@ -33,11 +33,11 @@ public sealed record ClusterState
     /// <summary>Index of the newest change of <see cref="Voters"/>.</summary>
     public LogIndex VotersAt { get; init; }
 
-    /// <summary>The former lease and silence, while some node may still use them. In that time, the shorter lease and
-    /// the longer silence are in force. Null if every node uses <see cref="Definition"/>.</summary>
+    /// <summary>The former lease time L and timeout D, while some node may still use them. In that time, the shorter L
+    /// and the longer D are in force. Null if every node uses <see cref="Definition"/>.</summary>
     public FormerTiming? FormerTiming { get; init; }
 
-    /// <summary>Index of the newest change of the lease and silence that are in force.</summary>
+    /// <summary>Index of the newest change of the L and D that are in force.</summary>
     public LogIndex TimingAt { get; init; }
 
     /// <summary>Number of <see cref="Voters"/> that make a majority.</summary>
@@ -61,7 +61,7 @@ public sealed record ClusterState
     /// release could not follow is used only from its level on.</summary>
     public int Level { get; init; } = FeatureLevel.First;
 
-    /// <summary>Null if no rotation of the auth key is in progress.</summary>
+    /// <summary>The rotation of the auth key that is in progress; null if there is none.</summary>
     public KeyRotation? KeyRotation { get; init; }
 
     public ImmutableSortedDictionary<NodeId, NodeState> Nodes { get; init; } =
@@ -124,8 +124,8 @@ public sealed record PairState(Generation Generation, bool IsSolo, bool IsTold, 
     /// (<c>quorum.conflict</c>); the first generation if there was none.</summary>
     public Generation Lost { get; init; }
 
-    /// <summary>The owner has begun this generation after an accepted loss, and was alone since the one with this
-    /// number; 0: it has not.</summary>
+    /// <summary>The number of the generation since which the owner is alone, if it has begun this one after an accepted
+    /// loss; otherwise 0.</summary>
     public long AloneSince { get; init; }
 
     public static PairState None { get; } = new(default, false, false, LogIndex.None);
@@ -142,7 +142,7 @@ public sealed record PairState(Generation Generation, bool IsSolo, bool IsTold, 
         );
 }
 
-/// <summary>L and D before a change.</summary>
+/// <summary>The lease time L and the timeout D for a dead node, before a change.</summary>
 public sealed record FormerTiming(TimeSpan Lease, TimeSpan DeadAfter);
 
 /// <param name="Fingerprint">SHA-256 of the new key in hex.</param>
@@ -192,8 +192,7 @@ public sealed record NodeState
 
     public StandbyKind Standby { get; init; }
 
-    /// <summary>Of <see cref="StandbyKind.Operator"/>: who wants it, and until when; null if that is not
-    /// known.</summary>
+    /// <summary>Which operator has put the node on standby, and until when; null if that is not known.</summary>
     public WishNote? StandbyNote { get; init; }
 
     /// <summary>Wall clock of the newest change of <see cref="Status"/>, for people only.</summary>
@@ -212,17 +211,18 @@ public sealed record NodeState
     /// <summary>Data that this node has set aside, by path.</summary>
     public ImmutableSortedDictionary<string, SetAsideData> SetAside { get; init; } = SetAsideRecords.None;
 
-    /// <summary>Orderly shutdowns of other nodes have left it without a majority, and it has not been heard since.
-    /// The log cannot have its own shutdown then, so its absence counts as one.</summary>
+    /// <summary>Orderly shutdowns of other nodes have left this node without a majority, and it has not been reachable
+    /// since. The log cannot record its own shutdown then, so its absence counts as one.</summary>
     public bool IsStranded { get; init; }
 
-    /// <summary>Null if the node never died unplanned.</summary>
+    /// <summary>The node's recent unplanned deaths; null if it never had one.</summary>
     public Deaths? Deaths { get; init; }
 
     /// <summary>The node died again and again, so running slots do not fail back to it.</summary>
     public bool DelaysFailback => Deaths is { DelayFailback: true };
 
-    /// <summary>When that ends if the node stays up; null if it is not up, or if failback does not wait.</summary>
+    /// <summary>When failback resumes if the node stays up; null if it is not up, or if failback does not
+    /// wait.</summary>
     public DateTimeOffset? FailbackWaitsUntil =>
         DelaysFailback && Status == NodeStatus.Up ? Since + Deaths.QuietTime : null;
 
@@ -285,9 +285,9 @@ public sealed record SlotState
     /// exclusive.</summary>
     public string HeldIdentity { get; init; } = "";
 
-    /// <summary>R of this slot, if S is not enough (<see cref="ReleaseRules"/>). It is fixed at assignment. A later
-    /// configuration can only raise it, because the owner may use either configuration. Zero if the slot is free, or if
-    /// S is enough.</summary>
+    /// <summary>The time R that the owner has to release this slot, if the usual time S is not enough
+    /// (<see cref="ReleaseRules"/>). It is fixed at assignment. A later configuration can only raise it, because the
+    /// owner may use either configuration. Zero if the slot is free, or if S is enough.</summary>
     public TimeSpan ReleaseBudget { get; init; }
 
     /// <summary>True after <c>slot.occupied</c>: the file system is mounted on <see cref="Owner"/>, but not by drcm.
@@ -322,14 +322,14 @@ public sealed record SlotState
     /// maintenance. Null: there is none, or it has the slot again.</summary>
     public NodeId? ReservedFor { get; init; }
 
-    /// <summary>That node is in maintenance and has rebooted, so it gets the slot back only after the
-    /// maintenance.</summary>
+    /// <summary>The node in <see cref="ReservedFor"/> is in maintenance and has rebooted, so it gets the slot back only
+    /// after the maintenance.</summary>
     public bool IsWithheld { get; init; }
 
     /// <summary>True if the slot has left the configuration. It is removed as soon as it is stopped (O14).</summary>
     public bool IsRetired { get; init; }
 
-    /// <summary>Of a file system that has left the configuration: slots that used it and stay. They stop first, and
+    /// <summary>The remaining slots that used this file system before it left the configuration. They stop first, and
     /// start again when it is unmounted.</summary>
     public ImmutableArray<SlotId> FormerUsers { get; init; } = [];
 
@@ -346,7 +346,8 @@ public sealed record SlotState
     public ImmutableSortedDictionary<NodeId, DateTimeOffset> Foreign { get; init; } =
         ImmutableSortedDictionary<NodeId, DateTimeOffset>.Empty;
 
-    /// <summary>Sockets, timers and paths that would start it again on those nodes, if there are any.</summary>
+    /// <summary>Sockets, timers and paths that would start the service again on the nodes in
+    /// <see cref="Foreign"/>.</summary>
     public ImmutableSortedDictionary<NodeId, string> ForeignTriggers { get; init; } =
         ImmutableSortedDictionary<NodeId, string>.Empty;
 

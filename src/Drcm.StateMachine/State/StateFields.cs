@@ -217,7 +217,7 @@ internal static class StateFields
             AloneSince = f.HasMore(p?.AloneSince > 0) ? f.Long(p?.AloneSince) : 0,
         };
 
-    /// <summary>The first generation has no owner.</summary>
+    /// <summary>The fields of a generation. The first one has no owner.</summary>
     private static Generation Generation(ref StoredFields f, Generation? g) =>
         new(f.Long(g?.Number), f.NodeOrNone(g?.Owner).GetValueOrDefault(), f.Run(g?.By));
 

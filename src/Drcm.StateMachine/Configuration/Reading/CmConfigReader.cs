@@ -14,11 +14,7 @@ public static class CmConfigReader
     {
         ArgumentNullException.ThrowIfNull(text);
         var bag = new DiagnosticBag();
-        var sorted = new SectionSorter(bag);
-        foreach (var section in new CmLexer(bag).Cut(text))
-            sorted.Take(section);
-        sorted.End();
-
+        var sorted = SortSections(text, bag);
         var server = sorted.Server;
         var local = LocalKeys.All.Read(server, new LocalSettings());
         var cluster = ClusterKeys.All.Read(server, ClusterKeys.Blank);
@@ -38,26 +34,14 @@ public static class CmConfigReader
         FloatingAddressCheck.Check(sections, resources, sorted.Resources, bag);
         var alerts = Alerts(sorted, sections, resources, groups, bag);
         var known = resources.ToImmutableSortedDictionary(r => r.Id, r => r);
-        var placed = sorted
-            .Resources.Rows.Where(r => r.Nodes is not null)
-            .Select(r => KeyValuePair.Create(r.Id.ToString(), r.Nodes!))
-            .Concat(groups.Nodes)
-            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var placed = NodesValues(sorted, groups);
         var places = new RowPlaces(sections, placed, bag);
         var groupLists = new GroupLists(sections, known, sorted.Resources, groups, places, bag);
         var nodes = new NodeReader(sections, known, sorted.Resources, groupLists, places, bag);
         var definition = cluster with
         {
             ArbitrationAddresses = OutsideAddresses.Arbitrators(server, sections, resources),
-            LinkCheckAddresses = OutsideAddresses.Read(
-                server,
-                ClusterKeys.LinkCheck,
-                ClusterKeys.LinkCheckMax,
-                isFatal: false,
-                "write a literal IPv4 or IPv6 address, as that of the router",
-                sections,
-                resources
-            ),
+            LinkCheckAddresses = LinkCheckAddresses(server, sections, resources),
             UseRule = UseRule.Second,
             GoesAlone = !OutsideAddresses.AreNoArbitrators(server),
             Nodes = nodes.Read(),
@@ -74,11 +58,7 @@ public static class CmConfigReader
             definition = definition with { Timing = definition.Timing with { InitDead = ConfigDefaults.PairInitDead } };
         CatchUpCheck.Check(resources, local, sorted.Resources, bag);
         definition = definition with { Replications = new ReplicationRows(definition, bag).Read(sorted.Replications) };
-        ReleaseCheck.Check(definition, sorted.Resources, bag);
-        DiskCheck.Check(definition, sorted.Resources, bag);
-        DatabaseCheck.Check(definition, sorted.Resources, options, bag);
-        AddressCount.Check(sections, definition, bag);
-        CheckSize(definition, bag);
+        CheckDefinitionAsWhole(definition, sorted, options, sections, bag);
         return new CmConfigFile
         {
             Definition = bag.HasFatal ? null : definition,
@@ -90,7 +70,7 @@ public static class CmConfigReader
         };
     }
 
-    /// <summary>The spellings of a file that releases of that feature level cannot read.</summary>
+    /// <summary>The features of the file's syntax that releases of this feature level cannot read.</summary>
     public static ImmutableArray<Feature> Missing(string text, int level) =>
         level < FeatureTable.ShortForm.Level && Read(text).IsShort ? [FeatureTable.ShortForm] : [];
 
@@ -102,7 +82,53 @@ public static class CmConfigReader
         return new CmLexer(new DiagnosticBag()).Cut(text);
     }
 
-    /// <summary>The ports must differ, because one process listens on both by TCP.</summary>
+    private static SectionSorter SortSections(string text, DiagnosticBag bag)
+    {
+        var sorted = new SectionSorter(bag);
+        foreach (var section in new CmLexer(bag).Cut(text))
+            sorted.Take(section);
+        sorted.End();
+        return sorted;
+    }
+
+    private static ImmutableSortedDictionary<string, NodesValue> NodesValues(SectionSorter sorted, GroupRows groups) =>
+        sorted
+            .Resources.Rows.Where(r => r.Nodes is not null)
+            .Select(r => KeyValuePair.Create(r.Id.ToString(), r.Nodes!))
+            .Concat(groups.Nodes)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+
+    private static ImmutableArray<string> LinkCheckAddresses(
+        KeyValues server,
+        ImmutableArray<NodeSection> sections,
+        ImmutableArray<ResourceDefinition> resources
+    ) =>
+        OutsideAddresses.Read(
+            server,
+            ClusterKeys.LinkCheck,
+            ClusterKeys.LinkCheckMax,
+            isFatal: false,
+            "write a literal IPv4 or IPv6 address, as that of the router",
+            sections,
+            resources
+        );
+
+    private static void CheckDefinitionAsWhole(
+        ClusterDefinition definition,
+        SectionSorter sorted,
+        OptionRows options,
+        ImmutableArray<NodeSection> sections,
+        DiagnosticBag bag
+    )
+    {
+        ReleaseCheck.Check(definition, sorted.Resources, bag);
+        DiskCheck.Check(definition, sorted.Resources, bag);
+        DatabaseCheck.Check(definition, sorted.Resources, options, bag);
+        AddressCount.Check(sections, definition, bag);
+        CheckSize(definition, bag);
+    }
+
+    /// <summary>Checks that the two ports differ, because one process listens on both by TCP.</summary>
     private static void CheckPortsDiffer(KeyValues server, int tcpPort, int httpPort)
     {
         if (tcpPort != httpPort)
@@ -114,7 +140,8 @@ public static class CmConfigReader
         );
     }
 
-    /// <summary>The log refuses a configuration that is too large.</summary>
+    /// <summary>Checks the numbers of nodes and slots, because the log refuses a configuration that is too
+    /// large.</summary>
     private static void CheckSize(ClusterDefinition definition, DiagnosticBag bag)
     {
         if (definition.Nodes.Length > Limits.NodesMax)
@@ -174,7 +201,8 @@ public sealed record CmConfigFile
 
     public required SourceMap Sources { get; init; }
 
-    /// <summary>Of the rows that say where they run, by <c>kind:nickname</c> or <c>group:nickname</c>.</summary>
+    /// <summary>The <c>nodes=</c> value of each row that has one, by <c>kind:nickname</c> or
+    /// <c>group:nickname</c>.</summary>
     public required ImmutableSortedDictionary<string, NodesValue> NodesValues { get; init; }
 
     /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>

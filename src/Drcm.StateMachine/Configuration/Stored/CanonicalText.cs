@@ -12,7 +12,8 @@ namespace Drcm.StateMachine.Configuration.Stored;
 /// <see cref="Under"/> adds it.</remarks>
 public static class CanonicalText
 {
-    /// <summary>A daemon needs the text of its file several times, and a thousand resources take 20 ms.</summary>
+    /// <summary>Cache of rendered texts. A daemon needs the text of its file several times, and a thousand resources
+    /// take 20 ms.</summary>
     private static readonly ConditionalWeakTable<ClusterDefinition, string> Known = [];
 
     public static string Render(ClusterDefinition definition) =>
@@ -82,8 +83,8 @@ public static class CanonicalText
             Row(text, OptionKeys.All.Pieces(resource).Prepend(resource.Id.ToString()));
     }
 
-    /// <summary>An empty section is left out, so that the text and its digest stay as earlier releases write
-    /// them.</summary>
+    /// <summary>Writes a section with its rows. An empty section is left out, so that the text and its digest stay as
+    /// earlier releases write them.</summary>
     private static void RowsOf(CanonicalWriter text, string section, IEnumerable<IEnumerable<string>> rows)
     {
         foreach (var (i, row) in rows.Index())
@@ -108,7 +109,7 @@ public static class CanonicalText
 
     private static void Pair(CanonicalWriter text, string key, string value) => text.Line($"{key} = {value}");
 
-    /// <summary>Everything about one resource; <see cref="StoredText.ReadResource"/> is the inverse.</summary>
+    /// <summary>The canonical text of one resource; <see cref="StoredText.ReadResource"/> is the inverse.</summary>
     public static string RenderResource(ResourceDefinition resource)
     {
         // Values that the first release stored without quotes stay without them, because that release may be installed
@@ -130,8 +131,8 @@ public static class CanonicalText
     }
 }
 
-/// <summary>Nodes compare this digest to check that they use the same configuration: SHA-256 of the canonical text, in
-/// lower-case hex.</summary>
+/// <summary>The SHA-256 of the canonical text, in lower-case hex. Nodes compare it to check that they use the same
+/// configuration.</summary>
 public static class ConfigDigest
 {
     public static string Of(ClusterDefinition definition) => OfText(CanonicalText.Render(definition));

@@ -9,15 +9,15 @@ namespace Drcm.StateMachine.Configuration.Stored;
 /// state.</param>
 public sealed record Feature(int Level, string Name, Func<ClusterDefinition, bool>? IsUsedBy = null);
 
-/// <summary>The features that each level adds, one row for each feature. Events have theirs in their own
-/// table.</summary>
+/// <summary>The features that each level adds, one row for each feature. The levels of events are in
+/// <c>EventTable</c>.</summary>
 public static class FeatureTable
 {
-    /// <summary>A spelling of the file, which the definition does not show. Every node stores the applied file, and
-    /// reads it at its next start.</summary>
+    /// <summary>The short syntax of rows in cm.cfg. The definition does not show it, but it needs a level, because
+    /// every node stores the applied file and reads it at its next start.</summary>
     public static Feature ShortForm { get; } = new(FeatureLevel.Fourth, "a row with nodes= or without its script");
 
-    /// <summary>Rows are added, never removed.</summary>
+    /// <summary>All features. Rows are added, never removed.</summary>
     public static ImmutableArray<Feature> All { get; } =
     [
         new(FeatureLevel.Second, "file systems that are left alone because somebody else has mounted them"),

@@ -7,8 +7,9 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
-/// <summary>Decides about replicated databases: who is primary, and which replicas have to confirm commits
-/// (docs/internals/postgres.md).</summary>
+/// <summary>The leader's decisions about replicated databases: which node is primary, and which replicas are
+/// synchronous (docs/internals/postgres.md). Also handles an accepted loss, a restore, and the nodes' reports of stray
+/// or deleted data.</summary>
 internal static class ReplicatedDatabases
 {
     public static void Run(Plan plan, LeaderView view)
@@ -64,14 +65,14 @@ internal static class ReplicatedDatabases
             plan.Refuse(RefusalCode.NotFound, BeginDatabaseCommand.Missing(name));
         else
         {
-            var copy = new ReportedReplica(
+            var restored = new ReportedReplica(
                 command.Node,
                 new ReplicaReport(name, command.Copy, ReplicaRole.Down, command.End)
             );
             var (used, whyNot) = RestoredCopy.Use(
                 database,
                 DatabaseViews.Of(state, command.View, slot),
-                copy,
+                restored,
                 Words.Clip(command.Source)
             );
             if (used is null)
@@ -81,7 +82,7 @@ internal static class ReplicatedDatabases
         }
     }
 
-    /// <summary>A sentence: where an operator finds the rows that are given up.</summary>
+    /// <summary>The sentence that tells an operator where to find the commits that are given up.</summary>
     private static string WhereKept(DatabaseDefinition row, NodeId chosen, NodeId[] others) =>
         $"{Words.List(others)} will copy the data of {chosen}; the former data are set aside there, "
         + $"beside the data directory in {row.Cluster.TrimEnd('/').Split('/')[^1]}.replaced-DATE";
@@ -114,8 +115,8 @@ internal static class ReplicatedDatabases
         }
     }
 
-    /// <summary>Rule 8: the recovered log may lack the promotion of a lost node. So rows are given up even if the last
-    /// primary that it names is left.</summary>
+    /// <summary>Accepts a loss after <c>drcm cluster recover</c> if a node of a database is lost, although the last
+    /// primary in the log remains. The recovered log may lack a later promotion of the lost node (rule 8).</summary>
     public static void AfterRecovery(Plan plan, NodeId[] lost)
     {
         var definition = plan.State.Definition!;
@@ -133,7 +134,7 @@ internal static class ReplicatedDatabases
         }
     }
 
-    /// <summary>What a node knows about each database. One that an operator has stopped is left out.</summary>
+    /// <summary>What a node knows about each database, except those that an operator has stopped.</summary>
     public static ImmutableArray<DatabaseOutlook> Outlooks(ClusterState state, LeaderView view)
     {
         if (state.Definition is not { } definition)

@@ -45,7 +45,7 @@ internal sealed class Board
         _state = state;
     }
 
-    /// <summary>The same nodes and reports, after some slots have changed.</summary>
+    /// <summary>Reuses the judged nodes and the reports of a board, after some slots have changed.</summary>
     private Board(Board former, ClusterState state)
     {
         (_state, _topology, _fitness, _isReachable) = (state, former._topology, former._fitness, former._isReachable);
@@ -54,10 +54,10 @@ internal sealed class Board
         Replicas = ReplicaRules.Of(state, _view);
     }
 
-    /// <summary>What runs without drcm.</summary>
+    /// <summary>The resources that run without drcm.</summary>
     public Outsiders Outsiders { get; }
 
-    /// <summary>What replicated data demand.</summary>
+    /// <summary>The limits that replicated data put on placement.</summary>
     public ReplicaRules Replicas { get; }
 
     public Board At(ClusterState state) => new(this, state);
@@ -75,7 +75,8 @@ internal sealed class Board
             .OrderBy(s => s.Id);
     }
 
-    /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
+    /// <summary>The slots that may be unsettled. A slot at rest is among them only if something may be wrong with its
+    /// home node.</summary>
     private IEnumerable<SlotState> Doubtful() =>
         !_links.AreWhole || !_left.AreNone || !_checks.AreNone || Replicas.MayHaveLostCopy
             ? _state.Slots.Values
@@ -104,7 +105,7 @@ internal sealed class Board
 
     public NodeDefinition Defined(int node) => _topology.Definition.Nodes[node];
 
-    /// <summary>Position of a node among the slot's candidates; -1 if it is not listed.</summary>
+    /// <summary>The node's index in the definition; -1 if it is not among the slot's candidates.</summary>
     public int CandidateOf(SlotTopology slot, NodeId node)
     {
         foreach (var candidate in slot.Candidates)
@@ -133,7 +134,7 @@ internal sealed class Board
         return !_checks.AreNone && HasWorseChecks(node, topology) ? Fitness.WorseChecks : Fitness.Fit;
     }
 
-    /// <summary>Why the node cannot take the slot, whatever it runs together with; null: it can.</summary>
+    /// <summary>Why the node cannot take this one slot; null: it can. See also <see cref="WhyAny"/>.</summary>
     public Obstacle? Why(int node, SlotTopology topology, SlotState slot)
     {
         var fitness = Of(node, topology, slot);
@@ -215,11 +216,11 @@ internal sealed class Board
 
     private IEnumerable<SlotState> Serving(ResourceId resource) => _state.SlotsOf(resource).Where(s => !s.IsRetired);
 
-    private bool IsServing(int node, SlotState copy, bool orWill) =>
-        _topology.Slots.TryGetValue(copy.Id, out var topology)
+    private bool IsServing(int node, SlotState instance, bool orWill) =>
+        _topology.Slots.TryGetValue(instance.Id, out var topology)
         && CandidateOf(topology, Id(node)) >= 0
-        && (copy.IsPlacedOn(Id(node)) || (orWill && copy.Phase == SlotPhase.Free))
-        && WithoutLinks(node, topology, copy) == Fitness.Fit;
+        && (instance.IsPlacedOn(Id(node)) || (orWill && instance.Phase == SlotPhase.Free))
+        && WithoutLinks(node, topology, instance) == Fitness.Fit;
 
     private bool HasOther(int node, SlotTopology topology) =>
         topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _));
@@ -321,7 +322,8 @@ internal sealed class Board
             return Fitness.LeftToOriginal;
         if (Replicas.WhyStale(Id(node), topology, slot) is not null)
             return Fitness.Stale;
-        // A takeover chooses by the rows, whatever has failed there before. Anywhere else, the slot would be of no use.
+        // A takeover chooses the node with the newest commits, whatever has failed there before. Anywhere else, the
+        // slot would be of no use.
         if (slot.Failures.IsEmpty || topology.IsOnlyReported || Replicas.IsAhead(Id(node), topology, slot))
             return Fitness.Fit;
         return slot.Failures.GetValueOrDefault(Id(node)) >= Math.Max(1, topology.Resource.MigrationThreshold)

@@ -135,7 +135,7 @@ internal static class ConfigureCommand
     private static string? WhyNotForData(ClusterState state, ClusterDefinition next) =>
         Replication.All.Select(kind => kind.WhyNotConfigure(state, next)).FirstOrDefault(why => why is not null);
 
-    /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource
+    /// <summary>Refuses to remove a file system that a remaining resource uses, unless the file says that this resource
     /// does without it.</summary>
     private static string? WhyNotUnmount(ClusterState state, Topology from, Topology to)
     {
@@ -171,8 +171,8 @@ internal static class ConfigureCommand
         return null;
     }
 
-    /// <summary>All nodes change their ports and addresses at the same time, so all of them have to know the new
-    /// ones.</summary>
+    /// <summary>Refuses new ports and addresses until all nodes have read them, because all nodes change at the same
+    /// time. Also refuses an address that another node has now.</summary>
     private static string? WhyNotMove(ClusterDefinition from, ClusterDefinition to, ImmutableArray<NodeId> readers)
     {
         if (NodePlaces.Exchanged(from, to) is { } node)

@@ -66,15 +66,15 @@ internal static class CountResourceReports
         }
     }
 
-    /// <summary>Nodes stop a database as soon as its row is gone. A monitor may notice that before the slot is
-    /// revoked.</summary>
+    /// <summary>Whether the slot is a database that was removed from cm.cfg. Nodes stop its server at once, and a
+    /// monitor may report that as a failure before the slot is revoked.</summary>
     private static bool IsEndedByConfiguration(ClusterState state, SlotState slot) =>
         slot.IsRetired
         && slot.Id.Resource.Kind.IsDatabase()
         && !Topology.Of(state.Definition!).SlotsOf(slot.Id.Resource).Any();
 
-    /// <summary>A repair ends when the resources that were stopped for it have started too, or have failed
-    /// themselves.</summary>
+    /// <summary>Records the end of a repair, once the resources that were stopped for it have started too, or have
+    /// failed themselves.</summary>
     private static void CountRepair(Plan plan, NodeState node, SlotReport report, NodeReport all)
     {
         if (plan.State.Slots.GetValueOrDefault(report.Slot) is not { IsInRepair: true } slot)

@@ -1,26 +1,26 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>How far the WAL archive of a database is, as a primary has said. All nodes keep and repeat the newest mark,
-/// so that the next primary knows what is left for it (docs/internals/postgres.md).</summary>
-/// <param name="At">The promotion of that primary.</param>
-/// <param name="Number">Counts its marks.</param>
-/// <param name="Waiting">The first file that may not be archived. The history file of a timeline has the position
-/// 0.</param>
+/// <summary>The progress of WAL archiving, as a primary has reported it. All nodes store and repeat the newest mark, so
+/// that the next primary knows which files it still has to archive (docs/internals/postgres.md).</summary>
+/// <param name="At">Log index of that primary's promotion.</param>
+/// <param name="Number">Sequence number among that primary's marks.</param>
+/// <param name="Waiting">The first file that is not known to be archived. The history file of a timeline has the
+/// position 0.</param>
 public sealed record ArchiveMark(LogIndex At, long Number, WalEnd Waiting)
 {
-    /// <summary>How many files from there on may be archived by now.</summary>
+    /// <summary>How many files from <see cref="Waiting"/> on may have been archived since the mark was made.</summary>
     public int Unsure { get; init; }
 
-    /// <summary>The history files up to this timeline are archived. PostgreSQL takes them before any segment that
-    /// waits.</summary>
+    /// <summary>The newest timeline whose history file is archived. PostgreSQL archives history files before any
+    /// waiting segment.</summary>
     public int LastHistory { get; init; }
 
-    /// <summary>The last of the files that were unsure in the mark of the former primary, in the order of the archiver;
-    /// default: there were none.</summary>
+    /// <summary>The last file, in the archiver's order, that the former primary may have archived after its last mark;
+    /// default: there is none.</summary>
     public WalEnd Doubtful { get; init; }
 
-    /// <summary>The archive may lack WAL before this timeline, and no backup was taken since; 0: it lacks
-    /// none.</summary>
+    /// <summary>The timeline before which the archive may lack WAL, until a new backup is taken; 0: there is no
+    /// gap.</summary>
     public int GapBefore { get; init; }
 
     /// <summary>Whether the mark says that the file is archived.</summary>
@@ -33,7 +33,8 @@ public sealed record ArchiveMark(LogIndex At, long Number, WalEnd Waiting)
             ? file.Timeline < timeline
             : file <= Doubtful && (file.Position == 0 || Doubtful.Position > 0);
 
-    /// <returns>Null: no mark is from the history that the order continues.</returns>
+    /// <summary>The newest mark from the history that the order continues, since its last accepted loss.</summary>
+    /// <returns>Null: there is no such mark.</returns>
     public static ArchiveMark? Newest(ReplicaOrder order, IEnumerable<ArchiveMark?> marks) =>
         marks
             .OfType<ArchiveMark>()

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it
-/// cannot serve.</summary>
+/// <summary>Names and texts of warnings about a database whose server works, such as a gap in its WAL archive. A node
+/// reports them like bad checks: each name is a <see cref="NodeUnfit.What"/>.</summary>
 public static class DatabaseRemarks
 {
     public const string ArchiveGap =
@@ -18,16 +18,16 @@ public static class DatabaseRemarks
     /// <summary>The WAL archive has a gap, or may get one.</summary>
     public static string Archive(string database) => $"{OfArchive}:{database}";
 
-    /// <summary>Clients would find another server on this replica than on its primary.</summary>
+    /// <summary>This replica's settings would not serve clients as those of the primary do.</summary>
     public static string Settings(string database) => $"{OfSettings}:{database}";
 
-    /// <summary>A promotion of this copy has failed lately.</summary>
+    /// <summary>A promotion of this replica has failed recently.</summary>
     public static string Promotion(string database) => $"{OfPromotion}:{database}";
 
-    /// <summary>The command after a move fails on this node.</summary>
+    /// <summary>The command <c>after_move</c> fails on this node, so clients may still be paused.</summary>
     public static string Clients(string database) => $"{OfClients}:{database}";
 
-    /// <summary>A clause; null: the name is that of something else.</summary>
+    /// <summary>The title of a remark, as a clause; null: <paramref name="what"/> names no remark.</summary>
     public static string? Title(string node, string what) =>
         what.Split(':', 2) switch
         {

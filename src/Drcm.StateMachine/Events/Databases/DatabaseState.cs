@@ -1,10 +1,11 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>The record of one database in the cluster's state. docs/internals/postgres.md has the rules.</summary>
+/// <summary>The record of one replicated database in the cluster's state: its primary, its synchronous replicas, the
+/// replicas that may take over, and any takeover in progress. docs/internals/postgres.md has the rules.</summary>
 /// <param name="Name">Nickname of the database.</param>
 public sealed record DatabaseState(string Name)
 {
-    /// <summary>Promotions that are kept: a copy that is older gets a new base backup.</summary>
+    /// <summary>How many promotions are kept. A copy that is older than these is replaced by a base backup.</summary>
     public const int PromotionsMax = 32;
 
     /// <summary>The newest promotions, in order. The last one names the last primary.</summary>
@@ -13,32 +14,33 @@ public sealed record DatabaseState(string Name)
     /// <summary>Log index of the takeover that has begun and has no promotion yet; 0: there is none.</summary>
     public LogIndex TakeoverAt { get; init; }
 
-    /// <summary>What the primary has to use as <c>synchronous_standby_names</c>.</summary>
+    /// <summary>The synchronous replicas: what the primary has to use as <c>synchronous_standby_names</c>.</summary>
     public SyncList List { get; init; } = SyncList.Nobody;
 
     /// <summary>Log index of the newest change of <see cref="List"/>.</summary>
     public LogIndex ListAt { get; init; }
 
-    /// <summary>S: the copies that may replace the last primary. Each acknowledged row is on
+    /// <summary>The copies that may replace the last primary, called S in the rules. Each acknowledged commit is on
     /// <see cref="SyncList.Needed"/> of them.</summary>
     public SyncList Successors { get; init; } = SyncList.Nobody;
 
-    /// <summary>Null: the primary stays where it is. After <see cref="TakeoverAt"/>, the node is preferred.</summary>
+    /// <summary>The ordered switchover; null: the primary stays where it is. Once the takeover has begun, the leader
+    /// prefers the switchover's target.</summary>
     public Switchover? Move { get; init; }
 
-    /// <summary>An operator has given up rows, and the takeover that follows may lose them.</summary>
+    /// <summary>An operator has given up commits, and the takeover that follows may lose them.</summary>
     public bool IsLossAccepted { get; init; }
 
-    /// <summary>The last primary itself was chosen with that loss: the rows are those of a primary that this log does
-    /// not know.</summary>
+    /// <summary>The accepted loss has chosen the last primary itself. The lost commits are those of a later primary
+    /// that this log does not know.</summary>
     public bool IsLaterPrimaryGivenUp => IsLossAccepted && Successors.Copies.Contains(Last.Copy);
 
-    /// <summary>The newest promotion that has lost rows on purpose; null: there was none. Copies with another history
-    /// are replaced, because both histories can have the same timeline numbers (rule 7).</summary>
+    /// <summary>The newest promotion that has lost commits on purpose; null: there was none. Copies with another
+    /// history are replaced, because both histories can have the same timeline numbers (rule 7).</summary>
     public Promotion? Loss { get; init; }
 
-    /// <summary>Nodes that were to become primary and did not serve, with the log index of that. Planned moves avoid
-    /// them until their failures are cleared.</summary>
+    /// <summary>Nodes that were to become primary and did not serve, with the log index of the failure. Switchovers
+    /// avoid them until their failures are cleared.</summary>
     public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } =
         ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
 
@@ -51,19 +53,20 @@ public sealed record DatabaseState(string Name)
     /// <summary>No promotion has followed the newest restore or upgrade.</summary>
     public bool IsJustRestored => Promotions is [var only] && only == Loss;
 
-    /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the
-    /// last primary.</summary>
+    /// <summary>The placeholder in <see cref="Successors"/> that marks <see cref="IsInDoubt"/>. No copy has this name,
+    /// so an earlier release counts only the last primary.</summary>
     public const string Doubt = "drcm_doubt";
 
-    /// <summary>Rule 8: the other node of a pair may have acknowledged rows in a history that this log lacks. The
-    /// takeover needs the answers of the last primary and of all of S.</summary>
+    /// <summary>A split brain is possible: the other node of a pair may have acknowledged commits in a history that
+    /// this log lacks. The takeover needs the answers of the last primary and of all successors (rule 8).</summary>
     public bool IsInDoubt => Successors.Copies.Contains(Doubt);
 
-    /// <summary>Only the node with which the database began was ever promoted, so it has all rows.</summary>
+    /// <summary>Whether a failed setup of the database may be undone. Only the node with which it began was ever
+    /// promoted, so that node has all commits.</summary>
     public bool MayBeWithdrawn =>
         Promotions[0].From.Position == long.MaxValue && Promotions.All(p => p.Node == Last.Node);
 
-    /// <summary>The last primary.</summary>
+    /// <summary>The newest promotion, which names the last primary.</summary>
     public Promotion Last => Promotions[^1];
 
     internal ResourceId Id => ResourceKinds.Database(Name);

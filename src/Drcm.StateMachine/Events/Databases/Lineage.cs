@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>Compares the WAL of a copy with the history of the database.</summary>
+/// <summary>Compares the WAL of a copy with the promotions in the log, to find out whether the copy has diverged from
+/// the primary's timelines. The rules are those of docs/internals/postgres.md.</summary>
 public static class Lineage
 {
     /// <summary>The smallest page of WAL with which PostgreSQL can be built.</summary>
@@ -18,19 +19,19 @@ public static class Lineage
         return history.IsEmpty || end.Timeline > history[^1].From.Timeline;
     }
 
-    /// <summary>Rule 9: whether the log knows the timeline of a copy, or has a promotion that can have begun
-    /// it.</summary>
-    /// <param name="parent">The timeline before it; 0: unknown.</param>
+    /// <summary>Whether the log knows the timeline of a copy, or has a promotion that can have begun it. Any other
+    /// timeline, such as one from a promotion by hand, does not count (rule 9).</summary>
+    /// <param name="parent">The parent of that timeline; 0: unknown.</param>
     public static bool Explains(ImmutableArray<Promotion> history, int timeline, int parent) =>
         history.IsEmpty
         || parent == 0
         || timeline <= history[0].From.Timeline
         || history.Any(p => p.From.Timeline == parent || p.From.Timeline == timeline);
 
-    /// <summary>Rule 9: whether the log has ordered this very copy to be the primary that it was. Another copy may have
+    /// <summary>Whether a copy that has run as a primary was itself promoted by the log (rule 9). Another copy may have
     /// begun a timeline with the same number, even at the same position.</summary>
     /// <param name="used">The newest promotion that the copy has used.</param>
-    /// <param name="parent">The timeline before its own.</param>
+    /// <param name="parent">The parent of the copy's timeline.</param>
     public static bool HasPromoted(
         ImmutableArray<Promotion> history,
         string copy,
@@ -61,9 +62,9 @@ public static class Lineage
     public static Promotion? Beginning(ImmutableArray<Promotion> history, int timeline) =>
         history.LastOrDefault(p => p.From.Timeline < timeline);
 
-    /// <summary>Rule 11: where a primary has continued its own timeline without records that it had sent to a copy.
-    /// </summary>
-    /// <param name="whole">End of the last whole record of the copy.</param>
+    /// <summary>The position from which a primary has continued without records that it had already sent to a replica,
+    /// for example after its disk was set back to a snapshot (rule 11).</summary>
+    /// <param name="whole">End of the replica's last whole record.</param>
     /// <returns>Null: no primary has done that, or the history has these records all the same.</returns>
     public static WalEnd? SetBackTo(ImmutableArray<Promotion> history, WalEnd whole) =>
         Contains(history, whole) || Beginning(history, whole.Timeline) is not { } begun

@@ -1,18 +1,19 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>What the name of a copy tells.</summary>
+/// <summary>The format of a copy's name, which its replica uses as <c>application_name</c>: the node's name, a unique
+/// part, and perhaps <see cref="WithSlot"/>.</summary>
 public static class ReplicaName
 {
-    /// <summary>Ends the names of copies that always receive through a replication slot of their own.</summary>
+    /// <summary>The suffix for replicas that always stream through a replication slot of their own.</summary>
     public const string WithSlot = "_slot";
 
     private const int NodeCharsMax = 40;
 
-    /// <summary>Whether the copy has at most one connection at a time. Otherwise, one that has broken may still count
-    /// beside its successor, as if there were two copies (rule 7).</summary>
+    /// <summary>Whether the replica uses a replication slot, which allows one connection at a time. Without one, a
+    /// broken connection may still count beside the new one, as if there were two replicas (rule 7).</summary>
     public static bool HasSlot(string copy) => copy.EndsWith(WithSlot, StringComparison.Ordinal);
 
-    /// <summary>How the names of a node's copies begin. Eight letters and digits follow.</summary>
+    /// <summary>The prefix of the names of a node's copies. Eight letters and digits follow.</summary>
     public static string BeginOn(NodeId node) =>
         $"{string.Concat(node.Value.Take(NodeCharsMax).Select(c => IsPlain(c) ? c : '_'))}_";
 

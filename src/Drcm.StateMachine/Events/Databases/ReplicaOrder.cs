@@ -2,8 +2,9 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>What a node has to do with its copy, according to the newest log entry that it has applied
-/// (<see cref="ReplicaOrders"/>). An order replaces the one before it.</summary>
+/// <summary>What a node has to do with its server of a database, according to the newest log entry that it has applied
+/// (<see cref="ReplicaOrders"/>). An order replaces the one before it. The rules are those of
+/// docs/internals/postgres.md.</summary>
 /// <param name="Entry">Log index of what the order follows from. Reports name it
 /// (<see cref="ReplicaReport.Entry"/>).</param>
 public abstract record ReplicaOrder(LogIndex Entry)
@@ -27,23 +28,25 @@ public abstract record ReplicaOrder(LogIndex Entry)
 /// <param name="Primary">The node to receive WAL from.</param>
 public sealed record Follow(LogIndex Entry, NodeId Primary) : ReplicaOrder(Entry);
 
-/// <summary>A primary stops at once (<c>immediate</c>). A standby ends its WAL receiver and keeps it off, also after a
-/// restart (rule 4). Then the node reports <see cref="ReplicaReport.IsSilent"/> with the end of its WAL.</summary>
+/// <summary>End all replication before a takeover (rule 4). A primary stops at once (<c>immediate</c>). A replica ends
+/// its WAL receiver and keeps it off, also after a restart. Then the node reports <see cref="ReplicaReport.IsSilent"/>
+/// with the end of its WAL.</summary>
 public sealed record DetachReplica(LogIndex Entry) : ReplicaOrder(Entry);
 
-/// <summary>Store that the promotion is used, write the list, then promote the copy, once (rule 1).</summary>
+/// <summary>Become primary: store that the promotion is used, write the list of synchronous replicas, then promote the
+/// server. Each promotion allows that once (rule 1).</summary>
 /// <param name="Entry">The promotion, see <see cref="ReplicaReport.Used"/>.</param>
 public sealed record Promote(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
 
-/// <summary>Stay primary, with this list in place of the former one (rule 2).</summary>
+/// <summary>Stay primary, with this list of synchronous replicas in place of the former one (rule 2).</summary>
 public sealed record Serve(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
 
-/// <summary>Let a replica take over. As soon as it has nearly all WAL: end all sessions, wait until it has flushed the
-/// rest, and stop at once. If it does not get the rest in time, stay primary.</summary>
-/// <param name="To">Name of its copy.</param>
+/// <summary>The primary's part of a switchover. As soon as the target has nearly all WAL: end all sessions, wait until
+/// the target has flushed the rest, and stop at once. If that times out, stay primary.</summary>
+/// <param name="To">Name of the target's copy.</param>
 public sealed record SwitchOver(LogIndex Entry, string To) : ReplicaOrder(Entry);
 
-/// <summary>Stop PostgreSQL in order, and keep it stopped. The copy keeps its name and its settings.</summary>
+/// <summary>Shut PostgreSQL down cleanly, and keep it stopped. The copy keeps its name and its settings.</summary>
 public sealed record StayStopped(LogIndex Entry) : ReplicaOrder(Entry);
 
 /// <summary>The database is not configured, or not for this node: stop PostgreSQL.</summary>

@@ -2,7 +2,9 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>What a node reports about its copy of a database. Only the newest report counts.</summary>
+/// <summary>What a node reports in its keep-alives about its server of a database, in any role. The leader chooses the
+/// primary and the synchronous replicas from these reports, by the rules of docs/internals/postgres.md. Only a node's
+/// newest report counts.</summary>
 /// <param name="Database">Nickname of the database.</param>
 /// <param name="Copy">Name of the copy, which is also its <c>application_name</c>. Data from a base backup or from a
 /// restored backup gets a name that was never used before (rule 7).</param>
@@ -13,7 +15,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Most reports of one node.</summary>
     public const int CountMax = 16;
 
-    /// <summary>PostgreSQL cuts longer names.</summary>
+    /// <summary>Longest name of a copy. PostgreSQL truncates a longer <c>application_name</c>.</summary>
     public const int CopyCharsMax = 63;
 
     /// <summary><see cref="ReplicaOrder.Entry"/> of the newest order that the node has read. The following flags are
@@ -23,28 +25,27 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>The newest promotion that this copy has used: each allows one start as a primary (rule 1).</summary>
     public LogIndex Used { get; init; }
 
-    /// <summary>The copy receives no WAL and acknowledges nothing, as <see cref="DetachReplica"/> demands.
-    /// <see cref="End"/> was read after that (rule 4).</summary>
+    /// <summary>The server is detached: it receives no WAL and acknowledges nothing, as <see cref="DetachReplica"/>
+    /// demands. <see cref="End"/> was read after that, so it is final (rule 4).</summary>
     public bool IsSilent { get; init; }
 
-    /// <summary>The copy cannot become or stay primary at present, for example because its disk is full.</summary>
+    /// <summary>The server cannot become or stay primary at present, for example because its disk is full.</summary>
     public bool IsUnable { get; init; }
 
     /// <summary>The server runs, but does not answer. It <see cref="IsUnable"/>, too.</summary>
     public bool IsHung { get; init; }
 
-    /// <summary>The files of a tablespace are missing. The copy <see cref="IsUnable"/>, too.</summary>
+    /// <summary>The files of a tablespace are missing. The server <see cref="IsUnable"/>, too.</summary>
     public bool LacksTablespace { get; init; }
 
-    /// <summary>Why a copy that is not hung <see cref="IsUnable"/>, as in "n2 lacks a tablespace".</summary>
+    /// <summary>Why a server that is not hung <see cref="IsUnable"/>, as in "n2 lacks a tablespace".</summary>
     internal string Inability => LacksTablespace ? "lacks a tablespace" : "has no room on its disk";
 
-    /// <summary>The server has just left a question unanswered for an unusual time. Only the status uses
-    /// that.</summary>
+    /// <summary>The server is unusually slow to answer at present. Only the status uses that.</summary>
     public bool IsLate { get; init; }
 
-    /// <summary>The copy has a history of its own. It answers in no takeover, unless an operator chooses it (rule
-    /// 9).</summary>
+    /// <summary>The copy has a history that the log does not explain. It counts in no takeover, unless an operator
+    /// chooses it (rule 9).</summary>
     public bool IsStray { get; init; }
 
     /// <summary>A replica: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
@@ -54,28 +55,28 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// stream alone outlasts a lost host by up to <c>wal_receiver_timeout</c>.</summary>
     public bool ReachesLostPrimary { get; init; }
 
-    /// <summary>A primary: the list of the order is in force, with proof (rule 3).</summary>
+    /// <summary>A primary: it has proved that commits wait for the order's synchronous replicas (rule 3).</summary>
     public bool IsInForce { get; init; }
 
     /// <summary>A primary: end of its WAL, read after the list was in force; 0 before that.</summary>
     public long InForceSince { get; init; }
 
-    /// <summary>A primary: copies of the list that have flushed <see cref="InForceSince"/>.</summary>
+    /// <summary>A primary: the synchronous replicas that have flushed <see cref="InForceSince"/>.</summary>
     public ImmutableArray<string> Flushed { get; init; } = [];
 
-    /// <summary>A primary: copies that leave its WAL unconfirmed for too long, whatever they report
+    /// <summary>A primary: replicas that leave its WAL unconfirmed for too long, whatever they report
     /// themselves.</summary>
     public ImmutableArray<string> Stalled { get; init; } = [];
 
-    /// <summary>A primary: copies that have just left its WAL unconfirmed for an unusual time. Only the status uses
+    /// <summary>A primary: replicas that are unusually slow to confirm its WAL at present. Only the status uses
     /// that.</summary>
     public ImmutableArray<string> Late { get; init; } = [];
 
     /// <summary>A primary: a setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits { get; init; }
 
-    /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new
-    /// session. A replica could not fall silent.</summary>
+    /// <summary>The server reloads none of its settings, because a file has an error, or it would refuse drcm a new
+    /// session. Such a replica could not detach for a takeover.</summary>
     public bool IgnoresSettings { get; init; }
 
     /// <summary>The newest start of the server has failed.</summary>
@@ -87,20 +88,22 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>A takeover would get no answer of this replica.</summary>
     internal bool CannotAnswer => IgnoresSettings || LacksTablespace;
 
-    /// <summary>The copy with which the database began does not become a primary, and the node has stopped
+    /// <summary>The server with which the database began fails to become primary, and the node has stopped
     /// trying.</summary>
     public bool HasGivenUp { get; init; }
 
-    /// <summary>The newest one that the node knows; null: none.</summary>
+    /// <summary>The newest mark of the WAL archive that the node knows; null: none.</summary>
     public ArchiveMark? Archive { get; init; }
 
     /// <summary>A primary: so much WAL waits for the archive that replicas may no longer have all of it.</summary>
     public bool IsArchiveBehind { get; init; }
 
-    /// <summary>A primary: the site's slots that other nodes lack, as a list for people; empty: it has none.</summary>
+    /// <summary>A primary: the users' replication slots that other nodes lack, as a list for people; empty: it has
+    /// none.</summary>
     public string UserSlots { get; init; } = "";
 
-    /// <summary>Null: cm.cfg has no settings for the server, and its own need no attention.</summary>
+    /// <summary>The state of the server's settings. Null: cm.cfg has none for it, and its own need no
+    /// attention.</summary>
     public ReplicaSettings? Settings { get; init; }
 
     /// <summary>End of the WAL that queries see; 0: PostgreSQL does not show it.</summary>
@@ -109,15 +112,14 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Bytes of WAL that a promotion would replay first.</summary>
     public long Unreplayed => Replayed == 0 ? 0 : Math.Max(0, End.Position - Replayed);
 
-    /// <summary>A replica: how old the data are that queries see (<see cref="ReplayDelay"/>), in milliseconds; null:
-    /// unknown.</summary>
+    /// <summary>A replica: its replication lag in milliseconds, which is the age of the data that queries see
+    /// (<see cref="ReplayDelay"/>); null: unknown.</summary>
     public long? DelayMs { get; init; }
 
-    /// <summary>Per cent of the data that a first copy, or one that replaces a lost one, has received; null: none is
-    /// being made.</summary>
+    /// <summary>Progress of the base backup in per cent; null: none is running.</summary>
     public int? Copied { get; init; }
 
-    /// <summary>The report without what changes with each new row, or while data is copied.</summary>
+    /// <summary>The report without the fields that change with each commit, or during a base backup.</summary>
     public ReplicaReport Steady() =>
         this with
         {
@@ -128,7 +130,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
             Archive = null,
         };
 
-    /// <summary>Compares the copies one by one.</summary>
+    /// <summary>Compares all fields, and the arrays by their elements.</summary>
     public bool Equals(ReplicaReport? other) =>
         other is not null
         && (Database, Copy, Role, End, Entry, Used)
@@ -171,7 +173,7 @@ public enum StreamState
 
     Streaming,
 
-    /// <summary>Interrupted for D or longer, or the copy has to be rewound or replaced first. Commits need not wait for
-    /// it.</summary>
+    /// <summary>Interrupted for D (the timeout for a dead node) or longer, or the copy has to be rewound or replaced
+    /// first. Commits need not wait for this replica.</summary>
     Lost,
 }

@@ -1,20 +1,22 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>Copies of a database, of which a commit needs some: <c>synchronous_standby_names = 'ANY k
-/// (…)'</c>.</summary>
-/// <param name="Copies">Names of the copies.</param>
+/// <summary>A list of synchronous replicas, and how many of them have to confirm a commit:
+/// <c>synchronous_standby_names</c> with <c>ANY k (…)</c>.</summary>
+/// <param name="Copies">Names of the replicas' copies, which they use as <c>application_name</c>.</param>
 /// <param name="Needed">How many of them have to flush a commit (k); 0 if there are no copies.</param>
 public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
 {
-    /// <summary>A copy that does not exist: commits wait until another list is in force.</summary>
+    /// <summary>The list that blocks commits until another one is in force: it names a replica that does not
+    /// exist.</summary>
     public static SyncList Closed { get; } = Of(["drcm_closed"], 1);
 
-    /// <summary>Commits wait for nobody.</summary>
+    /// <summary>The empty list: commits wait for no replica.</summary>
     public static SyncList Nobody { get; } = new([], 0);
 
     public bool IsNobody => Needed == 0;
 
-    /// <summary>The copies that can confirm a commit. S may also have the name in <see cref="Closed"/>.</summary>
+    /// <summary>The names without the placeholder of <see cref="Closed"/>, which confirms no commit.
+    /// <see cref="DatabaseState.Successors"/> may have that placeholder beside real names.</summary>
     public ImmutableSortedSet<string> Members => Copies.Except(Closed.Copies);
 
     /// <summary>Whether a commit can end before so many replicas have it.</summary>
@@ -27,8 +29,9 @@ public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
         return new SyncList(all, Math.Min(needed, all.Count));
     }
 
-    /// <summary>What a primary may do that uses now one list and now the other, because its processes read a new list
-    /// one after the other (rule 2).</summary>
+    /// <summary>What is guaranteed while a primary changes between two lists: their union, with the smaller k. Its
+    /// processes read a new list one after the other, so a commit may use either (rule 2 of
+    /// docs/internals/postgres.md).</summary>
     public SyncList Or(SyncList other) =>
         IsNobody || other.IsNobody ? Nobody : new(Copies.Union(other.Copies), Math.Min(Needed, other.Needed));
 

@@ -24,7 +24,8 @@ public class LeaseCore
     private TimeSpan _lastTick;
     private bool _isTickDue;
 
-    /// <summary>Found at each tick and entry, not for each message: an acknowledgement only makes it later.</summary>
+    /// <summary>When the next node expires. Computed at each tick and entry, not for each message: an acknowledgement
+    /// only makes it later.</summary>
     private TimeSpan _nextExpiry = TimeSpan.MaxValue;
 
     public LeaseCore(LeaseCoreOptions node, TimeSpan now)
@@ -134,9 +135,9 @@ public class LeaseCore
         return false;
     }
 
-    /// <summary>O12: an older run is still alive, long after a newer one from another boot has appeared. Its messages
-    /// are ignored, and an operator has to end one of the two. Its echo and sequence number show that it is not a
-    /// replay.</summary>
+    /// <summary>Logs that two daemons run as one node (O12): an older run is still alive, long after a newer one from
+    /// another boot has appeared. Its messages are ignored, and an operator has to end one of the two. Its echo and
+    /// sequence number show that it is not a replay.</summary>
     private void NoticeTwoDaemons(TimeSpan now, Peer peer, Message m, LeaseOutputs o)
     {
         if (
@@ -258,7 +259,7 @@ public class LeaseCore
         }
     }
 
-    /// <summary>A report in the answer of a witness counts like a keep-alive, and needs no acknowledgement.</summary>
+    /// <summary>Handles the report in a witness's answer like a keep-alive that needs no acknowledgement.</summary>
     private void HearWitness(TimeSpan now, Peer peer, AnswerMessage m, NodeReport report, LeaseOutputs o)
     {
         peer.Hear(

@@ -61,8 +61,8 @@ internal static class MessageFields
         };
     }
 
-    /// <summary>The first generation is not written, so clusters that were never without a majority send the same bytes
-    /// as earlier releases.</summary>
+    /// <summary>The generation of a message. The first one is not written, so clusters that were never without a
+    /// majority send the same bytes as earlier releases.</summary>
     private static Generation Generation(ref StoredFields f, Message? m)
     {
         if (!f.HasValue(m?.Generation.IsFirst == false))

@@ -24,7 +24,8 @@ public abstract record Message(
     public Generation Generation { get; init; }
 }
 
-/// <summary>Sent every interval, and at once when the report changed.</summary>
+/// <summary>A node's report and its request for a lease. Sent every interval, and at once when the report
+/// changed.</summary>
 public sealed record KeepAliveMessage(
     NodeId From,
     Incarnation FromIncarnation,
@@ -84,8 +85,8 @@ public enum AnswerKind
     /// runs only what that node assigns to it (T5).</summary>
     Follows,
 
-    /// <summary>Of a pair, sent by the guard of a daemon that is dead: that run holds nothing exclusive any more (O16,
-    /// T4). Signed by the daemon beforehand.</summary>
+    /// <summary>In a pair: the guard reports that its daemon is dead, and that this run holds nothing exclusive any
+    /// more (O16, T4). The daemon has signed the message beforehand.</summary>
     Released,
 }
 
@@ -132,7 +133,7 @@ public sealed record NodeReport
     /// <summary>Something exclusive runs here, or may run.</summary>
     public bool HoldsExclusive { get; init; }
 
-    /// <summary>One for each slot that the log gives this node, or that still runs here.</summary>
+    /// <summary>One report for each slot that the log gives this node, or that still runs here.</summary>
     public ImmutableArray<SlotReport> Slots { get; init; } = [];
 
     /// <summary>Crontab runs that the log does not contain yet; at most <see cref="CrontabReport.CountMax"/>.</summary>
@@ -173,7 +174,7 @@ public sealed record NodeReport
     /// <summary>What the node cannot serve at present; at most <see cref="UnfitReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<UnfitReport> Unfit { get; init; } = [];
 
-    /// <summary>The node's copies of replicated databases; at most <see cref="ReplicaReport.CountMax"/>.</summary>
+    /// <summary>The node's servers of replicated databases; at most <see cref="ReplicaReport.CountMax"/>.</summary>
     public ImmutableArray<ReplicaReport> Databases { get; init; } = [];
 
     /// <summary>The node's copies of DRBD resources; at most <see cref="DiskReport.CountMax"/>.</summary>
@@ -219,6 +220,7 @@ public enum RunPhase
     Unknown,
 }
 
+/// <summary>What a node reports about one slot under one token.</summary>
 /// <param name="Failures">Failures of this incarnation under this token so far.</param>
 /// <param name="Detail">Text of the newest failure; empty if none.</param>
 public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int Failures, string Detail)
@@ -235,7 +237,7 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
     /// runs.</summary>
     public ResourceId? WaitsFor { get; init; }
 
-    /// <summary>Why the resource does not run, although its owner does not start it; null: it runs, or is about
+    /// <summary>Why the resource is stopped and its owner does not start it again; null: it runs, or is about
     /// to.</summary>
     public Halt? Halt { get; init; }
 
@@ -243,7 +245,7 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
     /// was not stopped for that.</summary>
     public DateTimeOffset? LeaseEndedAt { get; init; }
 
-    /// <summary>It does not run, because it failed. Its owner tries to start it again.</summary>
+    /// <summary>The resource does not run, because it failed. Its owner tries to start it again.</summary>
     public bool IsFailing => this is { Phase: RunPhase.Starting, Failures: > 0, WaitsFor: null, Halt: null };
 }
 
@@ -252,10 +254,11 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
 /// <param name="IsHeard">The voter receives the node's keep-alives again: the suspicion may be closed.</param>
 public readonly record struct Expiry(NodeId Node, LogIndex Round, bool IsHeard)
 {
-    /// <summary>How long ago the voter made it; null: unknown. Only the length of outages uses it.</summary>
+    /// <summary>How long ago the voter expired the node; null: unknown. Used only for the length of outages.</summary>
     public TimeSpan? Age { get; init; }
 
-    /// <summary>An expiry that has only grown older is no news.</summary>
+    /// <summary>Compares without <see cref="Age"/>, so that an expiry does not count as changed when it grows
+    /// older.</summary>
     public bool Equals(Expiry other) => (Node, Round, IsHeard) == (other.Node, other.Round, other.IsHeard);
 
     public override int GetHashCode() => Round.GetHashCode();

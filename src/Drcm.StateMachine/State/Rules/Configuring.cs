@@ -42,8 +42,8 @@ internal static class Configuring
         };
     }
 
-    /// <summary>Removes nodes that have left the definition, own nothing any more and do not vote. The primary of a
-    /// database first hands over.</summary>
+    /// <summary>Removes nodes that have left the definition, own nothing any more and do not vote. A node that is up
+    /// and has the primary of a database stays until the switchover.</summary>
     public static ClusterState Prune(ClusterState state)
     {
         if (state.Definition is null)
@@ -131,8 +131,8 @@ internal static class Configuring
         return SlotChanges.Put(state, [.. slots]);
     }
 
-    /// <summary>The greater budget, because the owner may stop the slot by the former configuration or by the new
-    /// one.</summary>
+    /// <summary>The greater of the slot's former and new release budget, because the owner may stop the slot by either
+    /// configuration.</summary>
     private static TimeSpan BudgetUnder(Topology topology, SlotTopology known, SlotState slot, int level)
     {
         if (slot.Phase == SlotPhase.Free || slot.HeldIdentity.Length == 0 || slot.IsOccupied)
@@ -145,8 +145,8 @@ internal static class Configuring
         return budget > slot.ReleaseBudget ? budget : slot.ReleaseBudget;
     }
 
-    /// <summary>A mounted file system whose row gets another nickname stays mounted, so that its users
-    /// continue.</summary>
+    /// <summary>Renames the slot of a mounted file system whose row gets another nickname. It stays mounted, so that
+    /// its users continue.</summary>
     private static ClusterState WithNewNames(ClusterState state, Topology topology)
     {
         if (state.Definition is not { } definition || state.Level < FeatureLevel.Third)
@@ -168,9 +168,9 @@ internal static class Configuring
         return state;
     }
 
-    /// <summary>A slot whose home node is removed continues under its new home. What runs on another node is not
-    /// restarted, and what an operator has stopped stays stopped. A running slot also continues if its new home is its
-    /// owner, or is not up: it would only be restarted where it is.</summary>
+    /// <summary>Renames slots whose home node is removed, so that they continue under their new home. What runs on
+    /// another node is not restarted, and what an operator has stopped stays stopped. A running slot also continues if
+    /// its new home is its owner, or is not up: it would only be restarted where it is.</summary>
     private static ClusterState WithNewHomes(ClusterState state, Topology topology)
     {
         if (state.Level < FeatureLevel.Fourth)
@@ -207,7 +207,8 @@ internal static class Configuring
         return state;
     }
 
-    /// <summary>The owner finishes the stop under the former name, and the heir does not start after it.</summary>
+    /// <summary>Passes an operator's stop on to the slot that replaces this one, so that the new slot does not start.
+    /// The owner finishes the stop under the former name.</summary>
     private static ClusterState WithStopOf(SlotState slot, SlotId heir, ClusterState state) =>
         state with
         {

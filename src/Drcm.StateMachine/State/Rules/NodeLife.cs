@@ -144,7 +144,7 @@ internal static class NodeLife
         return freed.Length == 0 ? $"{e.Node} holds nothing" : SlotChanges.Put(state, freed);
     }
 
-    /// <summary>A node on standby gives its slots away and takes none.</summary>
+    /// <summary>Puts a node on standby: it gives its slots away and takes none.</summary>
     public static Outcome Standby(ClusterState state, EventContext context, NodeStandby e)
     {
         if (!state.Nodes.TryGetValue(e.Node, out var node))

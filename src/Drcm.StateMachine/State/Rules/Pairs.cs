@@ -13,7 +13,8 @@ internal static class Pairs
     /// <summary>True if the configuration defines a pair.</summary>
     public static bool IsWanted(ClusterState state) => state.Definition is { IsPair: true };
 
-    /// <summary>False if only a fence agent could decide, and the node is in maintenance, so that none runs.</summary>
+    /// <summary>Whether the other node could prove that this node is lost. False if only a fence agent could, and this
+    /// node is in maintenance, so that no agent runs.</summary>
     public static bool CanProveLoss(ClusterState state, NodeId node) =>
         state.Definition is { GoesAlone: true } || !Maintenance.Covers(state, node);
 
@@ -22,8 +23,8 @@ internal static class Pairs
         state is { Level: >= FeatureLevel.Fifth, Voters.Count: 1 }
         && Topology.Of(definition).WantedVoters.SetEquals(state.Voters);
 
-    /// <summary>An operator has given up the rows of the other node since this generation began. That node may have a
-    /// generation with the same number, which must not count if it returns.</summary>
+    /// <summary>Whether an operator has given up the commits of the other node since this generation began. That node
+    /// may have a generation with the same number, which must not count if it returns.</summary>
     public static bool HasNewLoss(ClusterState state) =>
         state.Databases.Values.Any(d => d.IsLossAccepted && d.TakeoverAt > state.VotersAt);
 
@@ -110,8 +111,8 @@ internal static class Pairs
             }
             : $"{e.Node} has not just begun a generation";
 
-    /// <summary>Recorded for people only. The node itself uses the confirmation that it received, and drops it when it
-    /// receives a message from the other node.</summary>
+    /// <summary>Accepts an operator's confirmation that the other node is off, for the history only. The surviving node
+    /// uses the confirmation that it received, and drops it when it receives a message from the other node.</summary>
     public static Outcome Confirmed(ClusterState state, QuorumSoloConfirmed e) =>
         state.Pair is { IsSolo: true } pair && pair.Generation.Owner != e.Node && state.Nodes.ContainsKey(e.Node)
             ? state

@@ -11,17 +11,18 @@ namespace Drcm.StateMachine.Views.Alerts;
 /// them. If that clock jumps, one more alert is sent, never one less.</summary>
 public sealed class AlertSchedule
 {
-    /// <summary>While an incident lasts, its alert is repeated after this time, as in the original.</summary>
+    /// <summary>The interval at which the alert of a lasting incident is repeated, as in the DataReel Cluster
+    /// Manager.</summary>
     public static TimeSpan Repeat { get; } = TimeSpan.FromHours(4);
 
-    /// <summary>An incident is over when it has been absent for this long; if it returns earlier, it is the same
-    /// one.</summary>
+    /// <summary>How long an incident must be absent to be over; if it returns earlier, it is the same one.</summary>
     public static TimeSpan RecoverAfter { get; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Planned work that takes longer is reported like a fault: enough to patch and reboot a host.</summary>
+    /// <summary>How long planned work may take before it is reported like a fault: enough to patch and reboot a
+    /// host.</summary>
     public static TimeSpan PlannedMax { get; } = TimeSpan.FromMinutes(15);
 
-    /// <summary>An incident that is to be reported is reported by then, even if it waits for its cause.</summary>
+    /// <summary>The longest delay of an incident's first alert, even if the incident waits for its cause.</summary>
     private static TimeSpan HoldMax { get; } = TimeSpan.FromSeconds(90);
 
     private readonly SortedDictionary<string, TimeSpan> _since = new(StringComparer.Ordinal);
@@ -29,8 +30,8 @@ public sealed class AlertSchedule
     private readonly SortedDictionary<string, TimeSpan> _goneSince = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _causes = new(StringComparer.Ordinal);
 
-    /// <summary>For the key of each incident that follows from another one, the slot of that one. It is kept until
-    /// the end of the incident has been sent.</summary>
+    /// <summary>The slot that causes an incident, by the incident's key. It is kept until the end of the incident has
+    /// been sent.</summary>
     public IReadOnlyDictionary<string, string> Causes => _causes;
 
     /// <summary>The keys of the incidents that have just begun, and may get an alert soon. The end of an earlier
@@ -64,7 +65,7 @@ public sealed class AlertSchedule
         if (state.Definition is not { Alerts: { IsEmpty: false } all })
             return [];
         ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
-        // In a cluster that is stopped, only a failed stop is news. The time of the others begins with the start.
+        // In a stopped cluster, only a failed stop is reported. Other incidents are timed from the cluster's start.
         var news = present.RemoveAll(i => state.StopNote is not null && i.Kind != IncidentKind.Unknown);
         Measure(now, news.Select(i => i.Key).Concat(StillDown(state, _since.Keys)), _since);
         var between = StillDown(state, _unplannedSince.Keys.Except(news.Select(i => i.Key), StringComparer.Ordinal));
@@ -197,8 +198,8 @@ public sealed class AlertSchedule
         return [.. rows.Where(r => incident.IsFor(r, names)).Select(r => r.Label)];
     }
 
-    /// <param name="hold">It begins when planned work ends, because a node that has just returned needs a
-    /// moment.</param>
+    /// <param name="hold">The waiting time. It begins when planned work ends, because a node that has just returned
+    /// needs a moment.</param>
     private bool HasLasted(TimeSpan now, Incident incident, TimeSpan hold) =>
         now - _since[incident.Key] >= PlannedMax
         || (_unplannedSince.TryGetValue(incident.Key, out var since) && now - since >= hold);

@@ -23,7 +23,7 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
     /// <summary>The slot that does not run and explains this incident, or may do so; null: none is known.</summary>
     public string? Follows { get; init; }
 
-    /// <summary>Only nodes that an operator has put on standby or shut down cause it.</summary>
+    /// <summary>The incident is caused only by nodes that an operator has put on standby or shut down.</summary>
     public bool IsPlanned { get; init; }
 
     public string Key => $"{Kind.Word()}:{Subject}";
@@ -33,11 +33,11 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
     /// <summary>Whether others can follow from an incident of this kind.</summary>
     public static bool IsCause(IncidentKind kind) => kind is IncidentKind.NotRunning or IncidentKind.Unknown;
 
-    /// <summary>How long it has to last before it is reported.</summary>
+    /// <summary>How long an incident of this kind has to last before it is reported.</summary>
     public static TimeSpan HoldOf(IncidentKind kind) => TimeSpan.FromSeconds(IncidentRow.Of(kind).Hold);
 
-    /// <summary>One incident for each key. Several findings about a node, such as its bad checks, are one. Of a slot,
-    /// the first finding says most.</summary>
+    /// <summary>Merges incidents with the same key. Several findings about a node, such as its bad checks, are joined.
+    /// For a slot, the first finding is used, because it says most.</summary>
     internal static ImmutableArray<Incident> Joined(IEnumerable<Incident> all) =>
         [
             .. from incident in all
@@ -58,7 +58,7 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
     internal static string List(IEnumerable<string> names) =>
         Words.List([.. names.Distinct(StringComparer.Ordinal)], NamesMax);
 
-    /// <summary>Each text with a full stop. One that repeats another is left out.</summary>
+    /// <summary>Joins texts as sentences, each with a full stop. A text that repeats another is left out.</summary>
     internal static string Sentences(params ReadOnlySpan<string> texts)
     {
         var joined = "";
@@ -72,19 +72,19 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
         return joined;
     }
 
-    /// <summary>All that means this incident in <c>only</c> of a row.</summary>
+    /// <summary>The names that select this incident in <c>only</c> of a row.</summary>
     internal ImmutableArray<string> NamesIn(ClusterState state) =>
         [.. Others.Prepend(Subject).Append(SlotIn(state)?.Owner?.Value ?? Subject).SelectMany(n => NamesOf(state, n))];
 
-    /// <summary>Whoever silences a node for a repair has to hear if its resources fail on the node that has them
-    /// now.</summary>
+    /// <summary>The names by which a silence covers this incident. The home of a slot that runs elsewhere is left out:
+    /// whoever silences a node for a repair must still learn that its resources fail on another node.</summary>
     internal ImmutableArray<string> SilencedBy(ClusterState state) =>
         SlotIn(state) is { Owner: { } owner } slot && owner != slot.Id.Home
             ? NamesIn(state).RemoveAll(name => name == slot.Id.Home.Value)
             : NamesIn(state);
 
     /// <summary>True if the row's recipient wants alerts about this incident.</summary>
-    /// <param name="names">All that means this incident.</param>
+    /// <param name="names">The names that select this incident.</param>
     public bool IsFor(AlertRow row, ImmutableArray<string> names) =>
         Severity >= row.Severity
         && (row.Events.IsEmpty || row.Events.Contains(Kind.Word(), StringComparer.Ordinal))
@@ -108,6 +108,7 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
     }
 }
 
+/// <summary>A node that often goes down, or a slot that often changes its owner.</summary>
 /// <param name="Subject">A node or a slot.</param>
 /// <param name="Count">Deaths, or changes of owner, within <see cref="FlapDetector.Window"/>.</param>
 /// <param name="Since">Time of the first of them.</param>

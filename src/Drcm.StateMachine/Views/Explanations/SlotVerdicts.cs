@@ -4,7 +4,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Views.Explanations;
 
-/// <summary>The verdict on each node that is listed for a slot.</summary>
+/// <summary>The part of <c>drcm why</c> that says for each node why it has a slot, could take it, or cannot.</summary>
 internal sealed class SlotVerdicts(
     ClusterState state,
     WhyFacts facts,

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Views.Forecasts;
 
 namespace Drcm.StateMachine.Views.Explanations;
 
-/// <summary>What would move a slot: events, and commands of an operator.</summary>
+/// <summary>The part of <c>drcm why</c> that lists what would move a slot: events, and commands of an
+/// operator.</summary>
 internal sealed class WhatWouldMove(
     ClusterState state,
     LeaderView view,
@@ -62,8 +63,8 @@ internal sealed class WhatWouldMove(
         // A fenced owner would leave no copy that may be used.
         if (board.Replicas.AdviceOnLoss(topology) is not null)
             yield break;
-        yield return $"{owner} is fenced: by its fence agent, or drcm node confirm-down {ShellWords.Quoted(owner)} once "
-            + "it is switched off";
+        yield return $"{owner} is fenced: by its fence agent, or drcm node confirm-down {ShellWords.Quoted(owner)} "
+            + "once it is switched off";
     }
 
     private static string[] Back(NodeId owner) =>
@@ -144,19 +145,19 @@ internal sealed class WhatWouldMove(
         };
 
     /// <summary>A node that gets the slot only if no other one can run it, because it has not stopped its former
-    /// copy.</summary>
+    /// instance.</summary>
     private NodeId? LastResort(int[] others) =>
         others.Select(c => board.WhyAny(c, topology, slot)).FirstOrDefault(o => o?.Code == Fitness.Unstopped)?.Node;
 
     /// <summary>The node that runs the slot after the death of its owner; null: none, with the reason.</summary>
     private (NodeId? Heir, string Why) AfterLoss()
     {
-        // In maintenance, this is about the time after it.
+        // During a maintenance, the forecast is for the time after its end.
         var placed = state with { InMaintenance = false, Maintained = state.Maintained.Clear() };
         var result = new Forecast(placed, view, RunTimes.None).After(new WhatIf.NodeLost(slot.Owner!.Value));
         if (!result.HasQuorum)
             return (null, "the cluster would have no quorum");
-        // A node that runs another copy already has nothing to start.
+        // A node that runs another instance already has nothing to start.
         var heir = result.Steps.FirstOrDefault(s => s.Slot == slot.Id && s.Kind == StepKind.Start)?.Node
             ?? result.Owners.First(o => o.Slot == slot.Id).After;
         return (heir, result.Outages.FirstOrDefault(o => o.Slot == slot.Id)?.Why ?? "");

@@ -109,7 +109,8 @@ internal static class WhySlot
                 + $"drcm resource move {ShellWords.Quoted(slot.Id)} cancels that";
     }
 
-    /// <summary>Clients cannot reach the slot on its owner, and no other node has a better link.</summary>
+    /// <summary>Sentences about faulty links that keep clients from the slot, while no other node has a better
+    /// link.</summary>
     private static IEnumerable<string> Links(ClusterState state, SlotState slot) =>
         LinkTrouble
             .Of(state)

@@ -12,7 +12,7 @@ namespace Drcm.StateMachine.Views.Forecasts;
 /// from the code that makes them in a running cluster; only hosts, scripts and time are imagined.</summary>
 public sealed class Forecast
 {
-    /// <summary>Resources that still move after this time are reported as such.</summary>
+    /// <summary>How far a forecast runs. Resources that still move after this time are reported as such.</summary>
     public static readonly TimeSpan Horizon = TimeSpan.FromHours(1);
 
     /// <summary>Most decisions of a forecast. A node's loss in a large cluster needs a few dozen.</summary>
@@ -33,11 +33,11 @@ public sealed class Forecast
     /// <summary>The wall clock at the beginning; null: not known.</summary>
     private readonly DateTimeOffset? _clock;
 
-    /// <summary>The rows by which everything was started that runs at the beginning.</summary>
+    /// <summary>The definitions of the resources at the beginning, by which the running ones were started.</summary>
     private readonly ImmutableSortedDictionary<ResourceId, ResourceDefinition> _rows;
 
-    /// <summary>What somebody has stopped during a maintenance. Its node starts it afterwards, without a decision of
-    /// the leader.</summary>
+    /// <summary>Slots that somebody has stopped during a maintenance. Their nodes start them afterwards, without a
+    /// decision of the leader.</summary>
     private readonly ImmutableArray<(SlotId Slot, NodeId Node)> _stoppedByHand;
     private ServiceTimes _service = new(TimeSpan.Zero);
     private TimeSpan _now;
@@ -45,10 +45,11 @@ public sealed class Forecast
     /// <summary>When something last moved.</summary>
     private TimeSpan _movedAt;
 
-    /// <summary>When the first wish has ended by itself.</summary>
+    /// <summary>When the first timed request of an operator, such as a standby with <c>--for</c>, has
+    /// expired.</summary>
     private TimeSpan? _endedAt;
 
-    /// <summary>Wishes that end later do not end in this forecast.</summary>
+    /// <summary>The latest time at which a timed request expires in this forecast.</summary>
     private DateTimeOffset? _lastEnd;
 
     /// <param name="view">What the leader knows beyond the log.</param>
@@ -74,8 +75,8 @@ public sealed class Forecast
 
     private bool HasQuorum => State.Voters.Count(v => !_lostAt.ContainsKey(v)) >= State.Majority;
 
-    /// <summary>Lets something happen, and follows the cluster until nothing moves any more. Further ones continue from
-    /// there.</summary>
+    /// <summary>Lets something happen, and follows the cluster until nothing moves any more. The next call continues
+    /// from there.</summary>
     public ForecastResult After(WhatIf happens)
     {
         var (first, began) = (State, _now);
@@ -92,7 +93,7 @@ public sealed class Forecast
             WhatIf.ResourceBroken { Resource: var resource } => Break(resource),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
-        // What a command does is not what follows hours later from the wishes of others.
+        // The forecast of a command leaves out what follows hours later, when other requests expire.
         _lastEnd = happens is WhatIf.Commanded ? Ends().Except(wishes).Max(w => w.Until) : DateTimeOffset.MaxValue;
         var isSettled = Settle();
         return new ForecastResult(
@@ -155,7 +156,7 @@ public sealed class Forecast
         return decision;
     }
 
-    /// <summary>Nodes act on changed rows by themselves, without a decision of the leader.</summary>
+    /// <summary>Simulates the owners of changed rows, because they act without a decision of the leader.</summary>
     private void FollowRows()
     {
         var rows = RowsOf(State);
@@ -216,7 +217,8 @@ public sealed class Forecast
         return null;
     }
 
-    /// <summary>The node acts from now on. Nodes that have nothing to do are not simulated.</summary>
+    /// <summary>The simulated node, which is created at first use and acts from then on; null: it cannot act. Nodes
+    /// that have nothing to do are not simulated.</summary>
     private ForecastNode? NodeOf(NodeId id)
     {
         if (_nodes.TryGetValue(id, out var node))
@@ -247,7 +249,7 @@ public sealed class Forecast
                 return true;
             if (over <= later)
             {
-                // It may be days away, and what follows from it is new.
+                // The request may expire days later, so the horizon begins again there.
                 later = over.Value;
                 end = later + Horizon;
                 _endedAt ??= later;
@@ -277,8 +279,8 @@ public sealed class Forecast
         return !decision.Events.IsEmpty;
     }
 
-    /// <summary>The survivor of two nodes continues alone if both were ready for that. Otherwise nobody decides any
-    /// more.</summary>
+    /// <summary>Lets the survivor of two nodes continue alone, if both were ready for that. Otherwise nobody decides
+    /// any more.</summary>
     private bool GoAlone()
     {
         if (!MayGoAlone || _now - _lostAt.Values.Max() < DeadAfter)
@@ -290,7 +292,8 @@ public sealed class Forecast
     private bool MayGoAlone =>
         Pairs.IsArmed(State) && _lostAt.Count == 1 && Pairs.CanProveLoss(State, _lostAt.Keys.First());
 
-    /// <summary>Whether the remaining nodes have a lease. The arbitrator extends that of one of two (T2).</summary>
+    /// <summary>Whether the remaining nodes have a lease. In a pair, the arbitrator extends the survivor's
+    /// (T2).</summary>
     private bool HasLease => HasQuorum || (MayGoAlone && State.Definition!.GoesAlone);
 
     private TimeSpan DeadAfter => State.Definition!.Timing.DeadAfter;
@@ -338,7 +341,7 @@ public sealed class Forecast
             _service.Blur(slot);
     }
 
-    /// <summary>A node restarts a resource for one reason, which it gives when it stops it.</summary>
+    /// <summary>Why a node restarts a resource in place. The start repeats the reason of the stop.</summary>
     private string WhyInPlace(ForecastNode node, ActionRequest request) =>
         node.IsBroken(request.Resource.Id) ? $"it has failed on {node.Id}"
         : request.Kind == ActionKind.Stop ? request.Reason
@@ -393,7 +396,7 @@ public sealed class Forecast
                 .Select(n => ((WishKind?)null, n.Id.Value, n.FailbackWaitsUntil)),
         ];
 
-    /// <summary>Nodes that have to start or stop something, and wait for time.</summary>
+    /// <summary>The times of the next tries, on nodes that still have to start or stop something.</summary>
     private IEnumerable<TimeSpan> Retries() =>
         from node in _nodes.Values
         where node.ReportOn(State).Slots.Any(s => s.Phase != RunPhase.Started && !Maintenance.Covers(State, s.Slot))

@@ -127,7 +127,8 @@ public sealed class AuditTrail
         rows.OwnershipBegan(slot.Id, slot.Token, owner, moment.At, kind, cause, slot.Reason);
     }
 
-    /// <summary>How long the event has waited, at most since the slot started: a clock may have been set.</summary>
+    /// <summary>How long the event has waited for the log. Limited to the time since the slot started, because a clock
+    /// may have been set.</summary>
     private static TimeSpan DelayOf(ClusterEvent @event, SlotState? former, AuditMoment moment)
     {
         var delay = @event switch

@@ -60,8 +60,7 @@ public static class EventLines
         );
     }
 
-    /// <summary>A snapshot contains only the times of the present values. The newest of them is the best estimate for
-    /// its end.</summary>
+    /// <summary>The best estimate for the time of a snapshot: the newest change of a node or slot in it.</summary>
     private static DateTimeOffset NewestTime(ClusterState state) =>
         state.Nodes.Values.Select(n => n.Since).Concat(state.Slots.Values.Select(s => s.Since)).DefaultIfEmpty().Max();
 }

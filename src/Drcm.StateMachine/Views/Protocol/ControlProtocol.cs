@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Views.Protocol;
 /// <summary>Numbers and words of the control protocol: docs/internals/control-protocol.md.</summary>
 public static partial class ControlProtocol
 {
-    /// <summary>Changes when an old client could misread an answer; added fields do not change it.</summary>
+    /// <summary>The protocol's version. It changes when an old client could misread an answer, not for added
+    /// fields.</summary>
     public const int Version = 1;
 
     public const string SocketName = "drcm.sock";
@@ -60,7 +61,7 @@ public static partial class ControlProtocol
 
     public const string ClusterRecover = "cluster_recover";
 
-    /// <summary>Has the daemon of a node end that the cluster no longer has.</summary>
+    /// <summary>Ends the daemon of a node that was removed from the cluster.</summary>
     public const string NodeDismiss = "node_dismiss";
 
     public const string NodeStandby = "node_standby";
@@ -133,7 +134,7 @@ public static partial class ControlProtocol
     /// <summary>Between nodes only: an owner reports a push to the leader.</summary>
     public const string SyncReport = "sync_report";
 
-    /// <summary>Of the <c>fence-peer</c> handler of DRBD: whether this host may use a disk without its peer.</summary>
+    /// <summary>The question of DRBD's <c>fence-peer</c> handler: may this host use a disk without its peer?</summary>
     public const string DiskFence = "disk_fence";
 
     /// <summary>An operator lets a node use a copy that lacks the newest writes.</summary>
@@ -167,19 +168,20 @@ public static partial class ControlProtocol
     /// <summary>Longest reason of an operator in characters. It becomes part of a sentence.</summary>
     public const int ReasonCharsMax = 160;
 
-    /// <summary>Bytes of a request line. The longest request carries a cm.cfg.</summary>
+    /// <summary>Longest request line in bytes. The longest request carries a cm.cfg.</summary>
     public const int RequestBytesMax = 1024 * 1024;
 
     /// <summary>How long a daemon tries to commit a command.</summary>
     public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Bytes of an answer line: the status of the largest cluster (20,000 slots) stays below it.</summary>
+    /// <summary>Longest answer line in bytes: the status of the largest cluster (20,000 slots) stays below
+    /// it.</summary>
     public const int AnswerBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Greatest <see cref="EventsRequest.Last"/>.</summary>
     public const int LastEventsMax = 10_000;
 
-    /// <summary>The end of each of these names.</summary>
+    /// <summary>The suffix of commands whose effect expires.</summary>
     private static readonly string Until = "_until";
 
     /// <summary>How long a client waits for each line of the answer; null: as long as it takes.</summary>
@@ -204,14 +206,14 @@ public static partial class ControlProtocol
             ConfigFiles or ConfigFilesPreview => TimeSpan.FromMinutes(2),
             // A little longer than the time limit for sending to one row.
             AlertsTest => TimeSpan.FromSeconds(40),
-            // After its own time, the daemon may still have to find out an unknown result.
+            // After its own timeout, the daemon may still have to find out an unknown result.
             _ => CommandTimeout * 2,
         };
 
-    /// <summary>The command that does the same until a time.</summary>
+    /// <summary>The variant of a command whose effect expires.</summary>
     public static string WithEnd(string command) => command + Until;
 
-    /// <summary>The command that does the same without an end; null: it is none with an end.</summary>
+    /// <summary>The inverse of <see cref="WithEnd"/>; null: the command is no such variant.</summary>
     public static string? WithoutEnd(string command) =>
         command
             is NodeStandbyUntil

@@ -172,7 +172,7 @@ public sealed record ClusterStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VoterMargin? Margin { get; init; }
 
-    /// <summary>With its findings, for programs that cannot derive them.</summary>
+    /// <summary>The status with its findings and margin, for programs that cannot derive them.</summary>
     public ClusterStatus Judged() => this with { Findings = Health.Of(this).Findings, Margin = VoterMargin.Of(this) };
 
     /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
@@ -287,7 +287,7 @@ public sealed record LinkLine(
 /// <param name="Slots">Slots that need it and run there all the same, because no other node is better.</param>
 public sealed record UnfitLine(string Node, string What, string Why, DateTimeOffset Since, ImmutableArray<string> Slots)
 {
-    /// <summary>The database that it is about, <c>postgres:nickname</c>; null if there is none.</summary>
+    /// <summary>The database that the line is about, <c>postgres:nickname</c>; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Database { get; init; }
 
@@ -371,7 +371,8 @@ public sealed record PairLine(
     /// <summary>True if the answering node would ask its default gateway, and has none.</summary>
     public bool LacksRouter { get; init; }
 
-    /// <summary>When the nodes found that both had continued alone; null if that was not within an hour.</summary>
+    /// <summary>When the nodes found a split brain, in which both had continued alone; null if that was not within an
+    /// hour.</summary>
     public DateTimeOffset? ConflictAt { get; init; }
 }
 
@@ -429,11 +430,12 @@ public sealed record NodeLine(
     /// <summary>True if the node died again and again, so that nothing fails back to it.</summary>
     public bool DelaysFailback { get; init; }
 
-    /// <summary>When that ends if the node stays up; null if it is not up, or if failback does not wait.</summary>
+    /// <summary>When failback resumes if the node stays up; null if it is not up, or if failback does not
+    /// wait.</summary>
     public DateTimeOffset? FailbackWaitsUntil { get; init; }
 
-    /// <summary>Of a node that is up in the log: milliseconds for which it has been silent at the answering node, if
-    /// that is longer than D; otherwise null.</summary>
+    /// <summary>Milliseconds for which this node has been silent at the answering node, if that is longer than D and it
+    /// is up in the log; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? SilentMs { get; init; }
 
@@ -441,7 +443,7 @@ public sealed record NodeLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trouble { get; init; }
 
-    /// <summary>Of a node that is up in the log: the voters that no longer renew its lease.</summary>
+    /// <summary>The voters that no longer renew the node's lease, although it is up in the log.</summary>
     public ImmutableArray<string> ExpiredBy
     {
         get => field.IsDefault ? [] : field;
@@ -455,7 +457,8 @@ public sealed record NodeLine(
     [JsonIgnore]
     public bool HasTrouble => Status == NodeStatus.Up && (Trouble is not null || Standby == StandbyKind.Trouble);
 
-    /// <summary>Why no promise may rely on the node although it is up in the log, as a clause; null: one may.</summary>
+    /// <summary>Why the status cannot count on the node although it is up in the log, as a clause; null: it
+    /// can.</summary>
     [JsonIgnore]
     public string? Doubt =>
         this switch
@@ -512,7 +515,7 @@ public sealed record SlotLine(
     /// <summary>True if the slot does not run, because it failed: its owner tries to start it again.</summary>
     public bool IsFailing { get; init; }
 
-    /// <summary>What the owner says of that failure; null if the slot is not failing.</summary>
+    /// <summary>The owner's message about the failure; null if the slot is not failing.</summary>
     public string? WhyFailing { get; init; }
 
     /// <summary><c>kind:nickname</c>.</summary>
@@ -563,7 +566,7 @@ public sealed record SlotLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AvoidedPrimary { get; init; }
 
-    /// <summary>True if the configuration wants it on a backup node now.</summary>
+    /// <summary>True if the configuration wants the slot on a backup node now.</summary>
     [JsonIgnore]
     public bool IsKeptAway => StaysAway || ApartFrom is not null || AvoidedPrimary == Home;
 }

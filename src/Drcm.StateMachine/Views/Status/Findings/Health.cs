@@ -20,7 +20,7 @@ public enum HealthLevel
 /// daemon of an earlier release is judged in the same way.</summary>
 public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableArray<Finding> Findings)
 {
-    /// <summary>The findings that say why a node takes nothing, or a slot does not run.</summary>
+    /// <summary>The codes of findings that say why a node takes nothing, or a slot does not run.</summary>
     private static readonly ImmutableArray<string> Causes =
     [
         "node-down",
@@ -36,7 +36,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
     /// <summary>One plain sentence for each finding.</summary>
     public IReadOnlyList<string> Sentences => [.. Findings.Select(finding => finding.Text)];
 
-    /// <summary>What the leader sends alerts about, if it lasts.</summary>
+    /// <summary>The incidents about which the leader sends alerts, if they last.</summary>
     public ImmutableArray<Incident> Incidents => Incident.Joined(IncidentCauses.Of(Status, Findings));
 
     public static Health Of(ClusterStatus status)
@@ -75,7 +75,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         };
         if (status.IsRemoved)
             return $"{word}: {status.Cluster.Node} is no node of the cluster";
-        // The log of such a node may be old, and others may have released or taken over what it names.
+        // Without a quorum, the node's log may be old: other nodes may have released or taken over its slots.
         if (!status.Cluster.HasQuorum && active.Count > 0)
             return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
         return $"{word}: {active.Count(node => node.IsUp)} of {Count(active.Count, "node")} up, "
@@ -88,7 +88,8 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         slot.Phase is SlotPhase.Assigned or SlotPhase.Started
         && status.Nodes.Any(node => node.Name == slot.Owner && node.Status == NodeStatus.Down);
 
-    /// <summary>A finding has a cause only if each name that could explain it has such a finding.</summary>
+    /// <summary>Sets the cause of each finding that follows from others. That needs a finding of <see cref="Causes"/>
+    /// for every node or slot that could explain it.</summary>
     private static ImmutableArray<Finding> WithCauses(ImmutableArray<Finding> findings)
     {
         var causes = findings
