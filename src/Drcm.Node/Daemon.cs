@@ -36,8 +36,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// process must not wait indefinitely.</summary>
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(90);
 
-    /// <summary>Handing over the leadership at the end is optional, so the daemon does not wait longer for
-    /// it.</summary>
+    /// <summary>Timeout for handing over the leadership at the end. Short, because that step is optional.</summary>
     private static readonly TimeSpan ResignMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Without a quorum, the audit history starts after this time, so that people can read what is
@@ -92,13 +91,13 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("the replicated disks", parts.FollowDisks(_stopping.Token)));
         _pumps.Add(WatchAsync("the readiness of this host", parts.Readiness.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the audit history", StartLaterAsync(parts.Audit.Start, AuditDelayMax, _stopping.Token)));
-        _pumps.Add(WatchAsync("alerts", TellPeopleAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("alerts", RunAlertsAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("HTTP", StartLaterAsync(parts.Http.Start, HttpDelayMax, _stopping.Token)));
         _pumps.Add(WatchAsync("the places of the nodes", FollowPlacesAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("spare memory", SpareMemory.ReturnAsync(_stopping.Token)));
         await parts.Control.StartAsync(cancellationToken);
         LogStarted(parts.Identity.Id.Value, parts.Identity.ConfigFile);
-        _ = BeginAnewAsync();
+        _ = RestartWhenNeededAsync();
         _ = EndIfDismissedAsync();
     }
 
@@ -147,7 +146,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.Mounts.Dispose();
         parts.Links.Dispose();
         parts.Checks.Dispose();
-        // A removed node keeps its copy until it reads of the next primary, and may be dismissed before that.
+        // A removed node keeps its replica until it reads of the next primary, and may be dismissed before that.
         if (isOfHost || IsDismissed)
             await parts.Databases.ShutDownAsync();
         await parts.Databases.DisposeAsync();
@@ -180,7 +179,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// <summary>Restarts the daemon when this node has joined a newer history, or the ports and addresses of the
     /// cluster have changed. There is no handover, as after a crash. The service manager notices neither the end nor
     /// the start.</summary>
-    private async Task BeginAnewAsync()
+    private async Task RestartWhenNeededAsync()
     {
         await Task.WhenAny(parts.Loop.Superseded, _mustRestart.Task);
         ExitCode = 1;
@@ -255,16 +254,16 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
-    /// <summary>Alerts start only after the daemon has read the log, because older entries are history. Without a
-    /// quorum, they start anyway.</summary>
-    private async Task TellPeopleAsync(CancellationToken cancellationToken)
+    /// <summary>Runs the alert dispatcher. It starts after the daemon has read the log, because older entries are
+    /// history. Without a quorum, it starts after a delay.</summary>
+    private async Task RunAlertsAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAny(_upToDate.Task, Task.Delay(AlertDelayMax, cancellationToken));
         await parts.Alerts.RunAsync(cancellationToken);
     }
 
-    /// <summary>The daemon uses new ports and addresses only after a restart. Without a leader, the other nodes may
-    /// already use them.</summary>
+    /// <summary>Restarts the daemon when the cluster's ports or addresses have changed, because only a restart applies
+    /// them. Without a leader, it also checks those of cm.cfg: the other nodes may already use them.</summary>
     private async Task FollowPlacesAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -293,9 +292,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         }
     }
 
-    /// <summary>The log names this node as leader only when every earlier entry can be read here. If the projection
-    /// still lags behind, the leader's first proposal names an old version and is refused; it then decides
-    /// again.</summary>
+    /// <summary>Passes each change of the leadership to the loop. The log names this node as leader only when every
+    /// earlier entry can be read here. If the projection still lags behind, the leader's first proposal names an old
+    /// version and is refused; the leader then decides again.</summary>
     private async Task FollowLeadershipAsync(CancellationToken cancellationToken)
     {
         await foreach (var leadership in parts.Log.WatchLeadershipAsync(cancellationToken))

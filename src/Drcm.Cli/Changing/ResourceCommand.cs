@@ -131,27 +131,7 @@ internal static class ResourceCommand
                     parsed.GetValue(withNewRow),
                     parsed.GetValue(on)
                 );
-                if (stopped && byRow)
-                    throw new ControlException(
-                        "--stopped and --with-new-row exclude each other",
-                        "a stopped resource needs no stop",
-                        ExitCodes.Usage
-                    );
-                if ((stopped || byRow) && Array.Find(["--dry-run", "--wait"], parsed.GetValue<bool>) is { } option)
-                {
-                    throw new ControlException(
-                        "no forecast can tell whether a failed stop ends",
-                        $"leave out {option}",
-                        ExitCodes.Usage
-                    );
-                }
-                var isGroup = GroupDefinition.NicknameIn(name) is not null;
-                if (isGroup && (stopped || byRow))
-                    throw new ControlException(
-                        $"{name} is a group",
-                        "name the member whose stop failed; drcm status shows it",
-                        ExitCodes.Usage
-                    );
+                CheckClearOptions(parsed, name, stopped, byRow);
                 if (!stopped && !byRow)
                     return new ResourceClearRequest(await SlotOrGroupAsync(client, name, cancellationToken));
                 var slot =
@@ -173,12 +153,39 @@ internal static class ResourceCommand
         );
     }
 
+    /// <exception cref="ControlException">The options do not fit each other, or a group.</exception>
+    private static void CheckClearOptions(ParseResult parsed, string name, bool stopped, bool byRow)
+    {
+        if (stopped && byRow)
+            throw new ControlException(
+                "--stopped and --with-new-row exclude each other",
+                "a stopped resource needs no stop",
+                ExitCodes.Usage
+            );
+        if ((stopped || byRow) && Array.Find(["--dry-run", "--wait"], parsed.GetValue<bool>) is { } option)
+        {
+            throw new ControlException(
+                "no forecast can tell whether a failed stop ends",
+                $"leave out {option}",
+                ExitCodes.Usage
+            );
+        }
+        var isGroup = GroupDefinition.NicknameIn(name) is not null;
+        if (isGroup && (stopped || byRow))
+            throw new ControlException(
+                $"{name} is a group",
+                "name the member whose stop failed; drcm status shows it",
+                ExitCodes.Usage
+            );
+    }
+
     private static Argument<string> Name() =>
         new("RESOURCE")
         {
             Description = "its nickname, or that of its group. If not unique: kind:nickname or kind:nickname@home",
         };
 
+    /// <summary>Resolves a name from the command line to a slot or a group.</summary>
     /// <exception cref="ControlException">The name matches no resource, or several.</exception>
     internal static async Task<string> SlotOrGroupAsync(
         ControlClient client,
@@ -190,6 +197,7 @@ internal static class ResourceCommand
             ? await SlotAsync(client, name, cancellationToken, mayBeOnSeveral: mayBeOnSeveral, mayBeGroup: true)
             : name;
 
+    /// <summary>Resolves a name from the command line to a slot, <c>kind:nickname@home</c>.</summary>
     /// <param name="mayHaveLeft">A resource that is no longer in the configuration may still run on a node.</param>
     /// <param name="mayBeOnSeveral">If several nodes list the resource as their own, it is named without a
     /// node.</param>

@@ -31,6 +31,7 @@ internal static class ApplyCommand
         );
     }
 
+    /// <summary>Checks the file, shows its consequences, asks for confirmation where needed, and applies it.</summary>
     /// <param name="path">Name of the file, for people.</param>
     public static async Task<int> RunAsync(
         string path,
@@ -60,13 +61,7 @@ internal static class ApplyCommand
         if (!isDryRun)
             AskAboutData(preview.Waits, onlyTells);
         var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
-        ImmutableArray<string> lacks = choices.Config is not { } config
-            ? []
-            :
-            [
-                .. ClusterCheck.Lacks(config, file, status, files, Console.Error),
-                .. ClusterCheck.Unproven(definition, status.Nodes),
-            ];
+        var lacks = Lacks(choices, file, definition, status, files);
         Ask([.. files.LeftOut, .. lacks], onlyTells);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
@@ -79,10 +74,7 @@ internal static class ApplyCommand
             return code;
         var others = await OtherDataWarnings.OfAsync(client, definition, file, cancellationToken);
         if (isDryRun)
-        {
-            var forecast = await client.ForecastAsync(request, cancellationToken);
-            return OperatorAction.Foretell(forecast with { Notes = [.. forecast.Notes, .. others] }, asJson);
-        }
+            return ShowDryRun(await client.ForecastAsync(request, cancellationToken), others, asJson);
         foreach (var other in others)
             await Console.Error.WriteLineAsync($"drcm: warning: {other}");
         var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
@@ -93,28 +85,12 @@ internal static class ApplyCommand
         {
             if (plan is { Refused.IsEmpty: false })
                 return OperatorAction.Foretell(plan, isJson: false);
-            foreach (var line in files.Written(isPlan: true))
-                await Console.Error.WriteLineAsync(line);
-            Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes");
+            await ConfirmChangeAsync(choices, files);
             await basis.RequireAsync(client, cancellationToken);
         }
-        var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
-        if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
-            Confirmation.Ask(
-                "config apply",
-                "With this file, not everything that stops starts again.",
-                "yes",
-                "that it is to stay down",
-                ""
-            );
+        AskAboutOutages(plan, preview, onlyTells);
         if (choices.Prepare is not null || (!isSure && !Console.IsInputRedirected))
-        {
-            // A question may have been open for a long time.
-            status = await client.StatusAsync(cancellationToken);
-            if (choices.Prepare is { } prepare)
-                await prepare(status);
-            AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
-        }
+            await RecheckAsync(client, choices, definition, leftBehind, isSure, cancellationToken);
         if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit)
             return exit;
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
@@ -125,6 +101,65 @@ internal static class ApplyCommand
             OperatorAction.Report(told, asJson, $"whether {path} is in force", "apply it again", () =>
                 Print(basis?.Path ?? path, told, found, uses)
             );
+    }
+
+    /// <summary>What nodes lack for the file, or are not known to have.</summary>
+    private static ImmutableArray<string> Lacks(
+        ApplyOptions.Choices choices,
+        string file,
+        ClusterDefinition definition,
+        ClusterStatus status,
+        FileCopies files
+    )
+    {
+        if (choices.Config is not { } config)
+            return [];
+        return
+        [
+            .. ClusterCheck.Lacks(config, file, status, files, Console.Error),
+            .. ClusterCheck.Unproven(definition, status.Nodes),
+        ];
+    }
+
+    private static int ShowDryRun(ForecastAnswer forecast, ImmutableArray<string> warnings, bool asJson) =>
+        OperatorAction.Foretell(forecast with { Notes = [.. forecast.Notes, .. warnings] }, asJson);
+
+    private static async Task ConfirmChangeAsync(ApplyOptions.Choices choices, FileCopies files)
+    {
+        foreach (var line in files.Written(isPlan: true))
+            await Console.Error.WriteLineAsync(line);
+        Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes");
+    }
+
+    /// <summary>Asks for confirmation if something stops and does not start again.</summary>
+    private static void AskAboutOutages(ForecastAnswer? plan, ConfigPreview preview, bool onlyTells)
+    {
+        var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
+        if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
+            Confirmation.Ask(
+                "config apply",
+                "With this file, not everything that stops starts again.",
+                "yes",
+                "that it is to stay down",
+                ""
+            );
+    }
+
+    /// <summary>Reads the status again, because a question may have been open for a long time. Then runs the command's
+    /// preparation, and asks about further data that would be left behind.</summary>
+    private static async Task RecheckAsync(
+        ControlClient client,
+        ApplyOptions.Choices choices,
+        ClusterDefinition definition,
+        ImmutableArray<string> leftBehind,
+        bool isSure,
+        CancellationToken cancellationToken
+    )
+    {
+        var status = await client.StatusAsync(cancellationToken);
+        if (choices.Prepare is { } prepare)
+            await prepare(status);
+        AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
     }
 
     /// <exception cref="ControlException">The daemon does not know something in the file. It would ignore that, and
@@ -214,9 +249,10 @@ internal static class ApplyCommand
     {
         if (dropped.IsEmpty)
             return;
-        var list =
-            "With this file, no node runs these any more:\n"
-                + $"{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
+        var lines = dropped.Select(d =>
+            $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"
+        );
+        var list = $"With this file, no node runs these any more:\n{string.Join('\n', lines)}";
         Ask(list, "that they are to stop", isSure);
     }
 
@@ -232,7 +268,8 @@ internal static class ApplyCommand
         Ask(list, "that the file is to be applied all the same", isSure);
     }
 
-    /// <summary>A join is a version in the history, so the undo of an edit may take a node out unnoticed.</summary>
+    /// <summary>Warns of nodes that the file removes, and asks for confirmation. A join creates a version of the
+    /// configuration, so undoing an edit could otherwise remove a node unnoticed.</summary>
     /// <exception cref="ControlException">The user did not confirm.</exception>
     private static void AskAboutNodes(ClusterDefinition next, ClusterStatus status, bool isSure)
     {

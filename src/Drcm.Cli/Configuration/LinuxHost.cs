@@ -10,14 +10,14 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary>The host this process runs on.</summary>
+/// <summary>Facts about the host that this process runs on, for the checks of cm.cfg.</summary>
 internal sealed partial class LinuxHost : IHostFacts
 {
     private const int ReadAccess = 4;
     private const int WriteAccess = 2;
     private const int ReadOnlyFileSystem = 30;
 
-    /// <summary>The same limit as in the daemon.</summary>
+    /// <summary>Size of the largest file that is read; the same limit as in the daemon.</summary>
     private const int TextBytesMax = 1024 * 1024;
 
     private const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -40,12 +40,13 @@ internal sealed partial class LinuxHost : IHostFacts
 
     public bool HasNftables { get; } = NativeLibrary.TryLoad("libnftables.so.1", out _);
 
-    /// <summary>Read once: a check of cm.cfg asks for them with every floating address.</summary>
+    /// <summary>The host's addresses. Read once, because a check of cm.cfg needs them for every floating
+    /// address.</summary>
     public ImmutableArray<HostAddress> Addresses => _addresses ??= ReadAddresses();
 
     public bool HasInterface(string name) => InterfaceIndex(name) != 0;
 
-    /// <summary>Looks once at each path, because many rows may name the same script.</summary>
+    /// <summary>The file or directory at a path. Cached, because many rows may name the same script.</summary>
     public HostPath? Stat(string path) => _paths.GetOrAdd(path, Find);
 
     private static HostPath? Find(string path)
@@ -85,10 +86,11 @@ internal sealed partial class LinuxHost : IHostFacts
 
     public string? ShowUnit(string unit) => _units.Show(unit);
 
-    /// <summary>Asks for many units at once, because each run of systemctl takes some milliseconds.</summary>
+    /// <summary>Loads the properties of many units at once, because each run of systemctl takes some
+    /// milliseconds.</summary>
     public void ShowUnits(IEnumerable<string> units) => _units.Load(units);
 
-    /// <summary>Asks each agent once, because several nodes may have the same one.</summary>
+    /// <summary>The metadata of a fence agent. Cached, because several nodes may have the same agent.</summary>
     public AgentMetadata AskAgent(string path)
     {
         if (!_agents.TryGetValue(path, out var known))
@@ -192,7 +194,7 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
-    /// <summary>Starts the agent with the same minimal environment that the daemon gives it.</summary>
+    /// <summary>How to start an agent: with the same minimal environment that the daemon gives it.</summary>
     private static ProcessStartInfo AgentStart(string path, ImmutableArray<string> arguments)
     {
         var start = new ProcessStartInfo(path, arguments);

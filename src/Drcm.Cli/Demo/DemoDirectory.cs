@@ -11,7 +11,7 @@ internal sealed class DemoDirectory(string path)
 
     private const string Prefix = "drcm-demo-";
 
-    /// <summary>Names the namespace in which the process id of the directory counts. Containers may share
+    /// <summary>File that names the PID namespace of the process id in the directory's name. Containers may share
     /// /tmp.</summary>
     private const string NamespaceFile = "pid-namespace";
 

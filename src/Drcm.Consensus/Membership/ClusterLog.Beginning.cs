@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Transport;
@@ -9,12 +10,13 @@ namespace Drcm.Consensus.Membership;
 /// unreachable.</content>
 public sealed partial class ClusterLog
 {
-    private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollMin = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Interval for a voter, which only checks whether it was removed.</summary>
-    private static readonly TimeSpan VoterLook = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan HelloMax = TimeSpan.FromSeconds(2);
+    /// <summary>Poll interval of a voter, which only checks whether it was removed or members have lost their
+    /// logs.</summary>
+    private static readonly TimeSpan VoterPollInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a late voter asks again for the answers that it lacks, before it leaves the members.</summary>
     private static readonly TimeSpan SilentVoterMax = TimeSpan.FromSeconds(5);
@@ -27,25 +29,27 @@ public sealed partial class ClusterLog
     /// <summary>The members at the time when this node was removed from them; empty: it was not.</summary>
     private volatile string[] _formerMembers = [];
 
-    /// <summary>A removed node has an empty spool too. If it was the only node at its start, it would be a majority.
-    /// </summary>
+    /// <summary>Whether this node may start a new cluster. A removed node may not: its spool is empty too, and if it
+    /// was the only node at its start, it would be a majority.</summary>
     private bool MayBegin => Generation.IsFirst && _formerMembers is [] && _options.Members.ContainsKey(_options.Self);
 
-    /// <summary>This member may have been removed, and the others may not have committed that yet. Its resources are
-    /// not handed over until it reads the log again.</summary>
+    /// <summary>Whether this member lost its leader a moment ago, and so polls more often. It may have been removed,
+    /// and the others may not have committed that yet. Its resources are not handed over until it reads the log
+    /// again.</summary>
     private bool HasJustLostLeader =>
         Leadership.Leader is null
         && Volatile.Read(ref _leaderLostAt) is not 0 and var at
-        && _options.Clock.GetElapsedTime(at) < VoterLook;
+        && _options.Clock.GetElapsedTime(at) < VoterPollInterval;
 
-    /// <summary>Only nodes with the same digest start a cluster together.</summary>
+    /// <summary>Digest of the configuration and the initial members. Only nodes with the same digest start a cluster
+    /// together.</summary>
     private string BeginningDigest =>
         $"{_options.Digest}"
-            + $"/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
+            + $"/{Convert.ToHexString(SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
 
     private async Task MindAsync()
     {
-        var pause = LookMin;
+        var pause = PollMin;
         while (!_stop.IsCancellationRequested)
         {
             var looking = _looking.Next;
@@ -57,7 +61,7 @@ public sealed partial class ClusterLog
             switch (Current)
             {
                 case FollowedLog learner when MayBegin:
-                    await LookForBeginningAsync(learner);
+                    await TryBeginAsync(learner);
                     break;
                 case FollowedLog learner:
                     Say(
@@ -70,7 +74,7 @@ public sealed partial class ClusterLog
                     await LeaveMembersAsync(learner);
                     break;
                 case DotNextLog voter:
-                    pause = HasJustLostLeader ? LookMin * 2 : VoterLook;
+                    pause = HasJustLostLeader ? PollMin * 2 : VoterPollInterval;
                     await LookForLostLogsAsync(voter);
                     await LookWhetherTakenOutAsync(voter, _timeout.IsForsaken(voter, voter.LastIndex));
                     break;
@@ -80,16 +84,16 @@ public sealed partial class ClusterLog
 
             await Task.WhenAny(
                 looking,
-                pause < LookMax ? Task.Delay(pause, _stop.Token) : CommonPause.EndAsync(pause, _stop.Token)
+                pause < PollMax ? Task.Delay(pause, _stop.Token) : CommonPause.EndAsync(pause, _stop.Token)
             );
-            pause = pause * 2 < LookMax ? pause * 2 : LookMax;
+            pause = pause * 2 < PollMax ? pause * 2 : PollMax;
         }
     }
 
     /// <summary>Starts a new cluster if a majority of the configured voters, including this one, has an empty spool
     /// (O12). A voter that comes later joins this start if no other voter has ever met it. Otherwise it may be a member
     /// that has lost its spool.</summary>
-    private async Task LookForBeginningAsync(FollowedLog learner)
+    private async Task TryBeginAsync(FollowedLog learner)
     {
         var others = _options.Members.Keys.Where(v => v != _options.Self).ToList();
         var answers = await HelloAsync(others, HelloState.Empty);
@@ -132,14 +136,7 @@ public sealed partial class ClusterLog
             );
             await LeaveMembersAsync(learner);
         }
-        else if (
-            HasMajority(empty.Count + 1)
-            && HasMajority(
-                (await HelloAsync(empty, HelloState.Begin)).Values.Count(a =>
-                    a is { State: HelloState.Cluster, HasMet: false }
-                ) + 1
-            )
-        )
+        else if (HasMajority(empty.Count + 1) && HasMajority(await AskToBeginAsync(empty) + 1))
         {
             await BeginAsync(_stop.Token);
         }
@@ -153,8 +150,8 @@ public sealed partial class ClusterLog
         }
     }
 
-    /// <summary>A member that has lost its log, or that starts for the first time after the others, cannot vote: it may
-    /// have voted before. It asks to be removed, so that the leader can add it like a new node.</summary>
+    /// <summary>Asks the leader to remove this member, so that it can be added like a new node. A member that has lost
+    /// its log, or that starts for the first time after the others, cannot vote: it may have voted before.</summary>
     private async Task LeaveMembersAsync(FollowedLog learner)
     {
         if (
@@ -176,6 +173,14 @@ public sealed partial class ClusterLog
         }
     }
 
+    /// <summary>Asks voters with empty spools to start the cluster.</summary>
+    /// <returns>How many of them have started it, and have never met this node.</returns>
+    private async Task<int> AskToBeginAsync(List<string> voters)
+    {
+        var answers = await HelloAsync(voters, HelloState.Begin);
+        return answers.Values.Count(a => a is { State: HelloState.Cluster, HasMet: false });
+    }
+
     private bool IsOfBeginning(Hello answer) =>
         answer.List.Members.SequenceEqual(MemberList.Of(_options.Members).Members);
 
@@ -186,8 +191,8 @@ public sealed partial class ClusterLog
             ? SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null, firstTerm), cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>A removed member receives no more entries, not even the one that removes it. So a member without a
-    /// leader asks the others whether it was removed.</summary>
+    /// <summary>Asks the others whether this member was removed, if it has no leader, and then makes it a learner. A
+    /// removed member receives no more entries, not even the one that removes it.</summary>
     private async Task LookWhetherTakenOutAsync(DotNextLog voter, bool isForsaken)
     {
         if (voter.IsInForce)
@@ -241,7 +246,7 @@ public sealed partial class ClusterLog
     private async Task<Dictionary<string, Hello>> HelloAsync(IEnumerable<string> nodes, HelloState state)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        timeout.CancelAfter(HelloMax);
+        timeout.CancelAfter(HelloTimeout);
         var question = new Hello(state, HasMet: false, 0, BeginningDigest, MemberList.Empty).ToBytes();
         var answers = await Task.WhenAll(
             nodes.Select(async n => (Name: n, Answer: await HelloAsync(n, question, timeout.Token)))

@@ -21,7 +21,7 @@ public sealed partial class ClusterLog
     private FollowedLog NewLearner() =>
         new(_options.Self, _requests, () => [.. _options.Members.Keys.Union(_formerMembers)]);
 
-    /// <param name="firstTerm">Of a log that does not exist yet; null: the time.</param>
+    /// <param name="firstTerm">First term of a log that does not exist yet; null: the Unix time.</param>
     private DotNextLog NewVoter(
         IReadOnlyDictionary<string, IPEndPoint> members,
         long? joinFloor,

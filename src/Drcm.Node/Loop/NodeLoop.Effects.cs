@@ -30,7 +30,7 @@ internal sealed partial class NodeLoop : INodeEffects
             _parts.Frames.Send(to.Value, (byte[])[(byte)byFrame, .. frame]);
     }
 
-    /// <summary>The loop goes on meanwhile: on a busy disk, a flush may take longer than the lease lasts.</summary>
+    /// <summary>Writes the promise file in the background: on a busy disk, a flush may outlast the lease.</summary>
     void INodeEffects.StorePromises(long writeId, PromiseTable table)
     {
         // The promises of this node belong to the generation that it leaves.
@@ -70,7 +70,7 @@ internal sealed partial class NodeLoop : INodeEffects
     /// <param name="write">Does not throw.</param>
     private static async Task StoreAsync<T>(Task before, Func<T> write, Action<T> tell)
     {
-        // Goes where actions go: to the thread's context if it has one, and in the daemon to the pool.
+        // Continues like an action: in the thread's context if it has one, and in the daemon on the thread pool.
         await before.ConfigureAwait(
             ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext
         );
@@ -178,7 +178,8 @@ internal sealed partial class NodeLoop : INodeEffects
         LogRestored(from.Value, state.Version.Value);
     }
 
-    /// <summary>Entries up to the start of this daemon are history: they were logged when they happened.</summary>
+    /// <summary>Whether the replay has reached the start of this daemon. Earlier entries are history: they were logged
+    /// when they happened.</summary>
     private bool IsCaughtUp(ImmutableArray<AppliedEvent> events)
     {
         if (
@@ -210,8 +211,8 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.FloatingAddresses.Follow(table);
     }
 
-    /// <summary>Refuses a start if the run table cannot be written or the guard is missing, because nothing would
-    /// enforce the release. Stops and checks still run.</summary>
+    /// <summary>Runs an action. Refuses a start if the run table cannot be written or the guard cannot carry out
+    /// <c>self_fence</c>, because nothing would enforce the release. Stops and checks still run.</summary>
     void IReconcilerEffects.Run(ActionRequest request)
     {
         var whyNot = request.Kind != ActionKind.Start ? null : _tableTrouble ?? _parts.Guard.WhyNot(request.Resource);

@@ -21,11 +21,12 @@ internal sealed partial class NodeLoop
     /// restart.</summary>
     public Task Superseded => _superseded.Task;
 
-    /// <summary>Directory of the log that this node kept while both nodes continued alone. Its events are not part of
-    /// the history that counts.</summary>
+    /// <summary>Directory of the log that this node kept during a split brain, in which both nodes continued alone. Its
+    /// events are not part of the history that counts.</summary>
     public string? LostHistory { get; private set; }
 
-    /// <summary>The core has taken the start time of the sample before this call (T1).</summary>
+    /// <summary>Probes the arbitrators and the peer's host. The core has taken the start time of the sample before this
+    /// call (T1).</summary>
     void INodeEffects.Sample(long id)
     {
         if (_core.Peer is not { } peer || _core.State.Definition is not { } definition)
@@ -48,8 +49,8 @@ internal sealed partial class NodeLoop
         EndIfItFails(SampleAsync(id, question));
     }
 
-    /// <summary>First withdraws the message that the guard would send for this daemon, because it belongs to the
-    /// generation that ends.</summary>
+    /// <summary>Begins a new generation of the log. First withdraws the message that the guard would send for this
+    /// daemon, because that message belongs to the generation that ends.</summary>
     void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first)
     {
         LeaveWord();
@@ -70,8 +71,8 @@ internal sealed partial class NodeLoop
         Post(now => _core.Sampled(now, id, answer));
     }
 
-    /// <summary>Writing the promise file is the deciding step, even if the process or the power fails: before it, the
-    /// former log is this node's log; after it, the new one.</summary>
+    /// <summary>Opens the log of the new generation. Writing the promise file is the deciding step, even if the process
+    /// or the power fails: before it, the former log is this node's log; after it, the new one.</summary>
     /// <param name="storing">An earlier write of that file, which must not come after it.</param>
     private async Task BeginGenerationAsync(
         Task storing,
@@ -130,7 +131,8 @@ internal sealed partial class NodeLoop
         }
     }
 
-    /// <summary>A write that reported an error may still have replaced the file.</summary>
+    /// <summary>Whether the promise file has this generation, or is unreadable. A write that reported an error may
+    /// still have replaced the file.</summary>
     private bool IsOnDisk(Generation generation)
     {
         try
@@ -173,7 +175,8 @@ internal sealed partial class NodeLoop
         }
     }
 
-    /// <summary>How often the message is signed again, because the key may have been replaced.</summary>
+    /// <summary>Interval at which the guard's message is signed again, because the key may have been
+    /// replaced.</summary>
     private static readonly TimeSpan WordPause = TimeSpan.FromSeconds(10);
 
     private AnswerMessage? _lastWord;

@@ -17,21 +17,23 @@ namespace Drcm.Node.Loop;
 /// bounded queue, steps the core and carries out its effects. All other threads post to it.</summary>
 internal sealed partial class NodeLoop : IDisposable
 {
-    /// <summary>When the queue is full, peer frames are dropped. All other inputs wait for room.</summary>
+    /// <summary>Capacity of the input queue. When it is full, peer frames are dropped; all other inputs wait for
+    /// room.</summary>
     private const int QueueMax = 8192;
 
     /// <summary>Most datagrams that are read from a socket in one step: those of one second in the largest
     /// cluster.</summary>
     private const int DatagramsMax = 1024;
 
-    /// <summary>After this time, other inputs wait for keep-alives and the tick. A burst of entries and results would
-    /// otherwise keep the node from renewing its lease.</summary>
+    /// <summary>Time for queued inputs in one turn; the rest waits for keep-alives and the tick. A burst of entries and
+    /// results would otherwise keep the node from renewing its lease.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(20);
 
     /// <summary>How long the node's own parts wait for the result of a command that they propose.</summary>
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A new member first receives a copy of the log. A large log takes time on a slow network.</summary>
+    /// <summary>Timeout of a membership change. A new member first receives the log, which takes time if the log is
+    /// large and the network slow.</summary>
     private static readonly TimeSpan MemberChangeTimeout = TimeSpan.FromMinutes(2);
 
     private readonly InputQueue _queue = new(QueueMax);
@@ -49,7 +51,8 @@ internal sealed partial class NodeLoop : IDisposable
     private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Bounded by <see cref="Limits.PendingCommandsMax"/>: the core refuses more.</summary>
+    /// <summary>Commands that wait for their answer, by number. Bounded by <see cref="Limits.PendingCommandsMax"/>: the
+    /// core refuses more.</summary>
     private readonly Dictionary<long, TaskCompletionSource<CommandAnswer>> _commands = [];
     private long _lastCommand;
     private NodeCore _core = null!;
@@ -219,11 +222,11 @@ internal sealed partial class NodeLoop : IDisposable
         _core.ActionsDone(now, results, crontabs);
     }
 
-    /// <summary>After the end of the loop, inputs are dropped.</summary>
+    /// <summary>Queues an input for the loop's thread. After the end of the loop, inputs are dropped.</summary>
     private void Post(Action<TimeSpan> input) => _queue.Add(input);
 
-    /// <summary>The core would never get the result of work that has thrown. So the daemon ends, and its next run
-    /// adopts what is running.</summary>
+    /// <summary>Ends the daemon if background work throws, because the core would never get its result. The daemon's
+    /// next run adopts what is running.</summary>
     private void EndIfItFails(Task work) =>
         _ = work.ContinueWith(
             failed =>
@@ -327,8 +330,8 @@ internal sealed partial class NodeLoop : IDisposable
             own(_parts.Clock.Now);
     }
 
-    /// <summary>Rounded up to whole milliseconds, the resolution of a wait: a thread that wakes early would only wait
-    /// again.</summary>
+    /// <summary>Limits a wait to between 1 ms and 1 s. Rounds up to whole milliseconds, the resolution of a wait: a
+    /// thread that wakes early would only wait again.</summary>
     private static TimeSpan Bounded(TimeSpan wait) =>
         TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 1, 1000));
 }

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Creates the parts of a daemon, room by room. Each room gets only those that exist before it.</summary>
+/// <summary>Creates the parts of a daemon, one subsystem after the other. Each gets only those that exist before
+/// it.</summary>
 internal static class DaemonAssembly
 {
     /// <param name="applied">The newest configuration that an earlier run of the daemon has read in the log; null:
@@ -71,7 +72,7 @@ internal static class DaemonAssembly
     }
 }
 
-/// <summary>The rooms that exist before the node loop, which the loop and the service both use.</summary>
+/// <summary>The subsystems that exist before the node loop, which the loop and the service both use.</summary>
 internal sealed record NodeAssembly(
     NodeIdentity Identity,
     SpoolAssembly Spool,

@@ -86,10 +86,10 @@ internal static class DaemonHost
         builder.Services.AddHostedService(s => s.GetRequiredService<Daemon>());
         using var host = builder.Build();
         var loggers = host.Services.GetRequiredService<ILoggerFactory>();
-        var told = loggers.CreateLogger("configuration");
-        ConfigurationReport.Write(identity.Config, identity.ConfigFile, told);
+        var logger = loggers.CreateLogger("configuration");
+        ConfigurationReport.Write(identity.Config, identity.ConfigFile, logger);
         foreach (var fault in BestEffort.Read(() => KeyFaults(identity), []))
-            told.LogWarning("{Line}", $"{fault.What}; {fault.Remedy}");
+            logger.LogWarning("{Line}", $"{fault.What}; {fault.Remedy}");
         await new Leftovers(identity, loggers).SweepCrontabsAsync();
         var daemon = host.Services.GetRequiredService<Daemon>();
         var reload = new Reload(
@@ -136,7 +136,8 @@ internal static class DaemonHost
         return file;
     }
 
-    /// <summary>Drops lines while the journal takes none. By default, the node loop would wait for it.</summary>
+    /// <summary>Adds a console logger that drops lines while the journal takes none. By default, the node loop would
+    /// wait for the journal.</summary>
     private static void AddConsole(ILoggingBuilder logging) =>
         logging
             .AddConsole(o =>

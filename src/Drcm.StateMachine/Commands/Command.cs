@@ -37,12 +37,12 @@ public sealed record Configure(string Definition, string File = "") : Command
 /// twice does no harm.</summary>
 public sealed record Observe(LeaderView View) : Command;
 
-/// <summary>A wish that may move the primary of a database.</summary>
+/// <summary>An operator's command that may cause a switchover of a database.</summary>
 public abstract record MovingCommand : WishCommand
 {
     private protected MovingCommand() { }
 
-    /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can
+    /// <summary>Newest report of each reachable node, including the leader. They show which replica of a database can
     /// take over.</summary>
     public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } =
         ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
@@ -68,7 +68,7 @@ public sealed record ClearFailures(SlotId Slot) : Command
     public string Group { get; init; } = "";
 }
 
-/// <summary>An operator has a slot stopped, started or restarted.</summary>
+/// <summary>An operator stops, starts or restarts a slot.</summary>
 public sealed record SwitchSlot(SlotId Slot, SwitchKind Kind) : WishCommand
 {
     /// <summary>Set if a restart is for a resource on all nodes that run it, and not for the slot alone.</summary>
@@ -88,7 +88,7 @@ public enum SwitchKind
     Restart,
 }
 
-/// <summary>Stops all resources, or ends that.</summary>
+/// <summary>Stops all resources, or lets them start again.</summary>
 public sealed record SwitchCluster(bool IsStop) : Command;
 
 public sealed record EnterMaintenance : WishCommand;
@@ -179,7 +179,7 @@ public sealed record ReportDeletion(string Database, NodeId Node, string Folder)
 /// <param name="Why">What follows "the copy" in a sentence.</param>
 public sealed record ReportStrayCopy(string Database, NodeId Node, string Why) : Command;
 
-/// <summary>An operator gives up rows of a replicated database that only lost copies have.</summary>
+/// <summary>An operator gives up commits of a replicated database that only lost copies have.</summary>
 /// <param name="Node">The node that continues with its copy.</param>
 public sealed record AcceptRowLoss(string Database, NodeId Node) : Command
 {
@@ -239,11 +239,13 @@ public sealed record RaiseAlerts(NodeId By, Incarnation Incarnation, ImmutableAr
 public sealed record ReportDelivery(NodeId By, string Row, LogIndex UpTo, DeliveryOutcome Outcome, string Text)
     : Command;
 
+/// <summary>An operator silences the alerts about a subject, or lifts the silence.</summary>
 /// <param name="Subject">A node or resource, or <see cref="State.AlertState.Everything"/>.</param>
 /// <param name="Until">Wall clock; <see cref="DateTimeOffset.MinValue"/>: lift the silence.</param>
 /// <param name="By">Who asks, and why.</param>
 public sealed record SilenceAlerts(string Subject, DateTimeOffset Until, string By) : Command;
 
+/// <summary>The answer of <see cref="Decider.Decide"/> to a command.</summary>
 /// <param name="Events">Events to append, in order, with reasons; empty: nothing to do.</param>
 /// <param name="Refusals">Why a requested change is refused.</param>
 /// <param name="LogStep">The next change of the log's members; valid only for the state that it was decided on.</param>

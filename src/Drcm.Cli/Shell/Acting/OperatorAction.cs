@@ -9,6 +9,7 @@ namespace Drcm.Cli.Shell.Acting;
 /// reports it.</summary>
 internal static class OperatorAction
 {
+    /// <summary>Makes the command send one request and print the result. Adds <c>--json</c>.</summary>
     /// <param name="request">Creates the request from the arguments; may ask the daemon first.</param>
     public static Command Changing(
         this Command command,
@@ -29,10 +30,9 @@ internal static class OperatorAction
     public static Command Changing(this Command command, Func<ParseResult, ControlRequest> request) =>
         command.Changing((parsed, _, _) => Task.FromResult(request(parsed)));
 
-    /// <summary>For a command that may stop, start or move resources. With <c>--dry-run</c>, it only shows what would
-    /// happen.</summary>
-    /// <param name="request">As for
-    /// <see cref="Changing(Command, Func{ParseResult, ControlClient, CancellationToken, Task{ControlRequest}})"/>.</param>
+    /// <summary>Like <c>Changing</c>, for a command that may stop, start or move resources. Also adds <c>--wait</c>,
+    /// and <c>--dry-run</c>, which only shows what would happen.</summary>
+    /// <param name="request">Creates the request from the arguments; may ask the daemon first.</param>
     public static Command Moving(
         this Command command,
         Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request
@@ -87,6 +87,7 @@ internal static class OperatorAction
     public static Option<bool> AcceptGap() =>
         new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a database" };
 
+    /// <summary>Prints the forecast of a dry run, or why the command would be refused.</summary>
     /// <returns>The exit code: as if the command had been given.</returns>
     public static int Foretell(ForecastAnswer answer, bool isJson, ShortNames? names = null)
     {

@@ -30,8 +30,8 @@ internal sealed class ControlClient(string socketPath)
     public Task<DiskHost> InitDiskAsync(string node, DiskOrder order, CancellationToken cancellationToken) =>
         OneAsync(new DiskInitRequest(node, order), a => a.Disk, cancellationToken);
 
-    /// <summary>What would end if the file were applied; nothing if the daemon is of a release that does not know the
-    /// question.</summary>
+    /// <summary>What would stop if the file were applied; empty if the daemon's release does not know this
+    /// request.</summary>
     public async Task<ConfigPreview> PreviewAsync(string file, CancellationToken cancellationToken)
     {
         // The daemon would refuse it with the same code as an unknown question.

@@ -102,10 +102,13 @@ internal static class StatusTables
                 node.Paths.Where(path => !path.IsAlive)
                     .Select(path =>
                         $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over "
-                            + $"it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}"
+                            + $"it{SilentFor(path)}"
                             + $"; {node.Name} is reachable over another path"
                     )
             );
+
+    private static string SilentFor(PathLine path) =>
+        path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "";
 
     public static TableModel Nodes(ClusterStatus status, bool isVerbose) =>
         new(
@@ -139,7 +142,7 @@ internal static class StatusTables
                         {
                             [{ Group: { } group }] => GroupTable.Rows(group, status),
                             [var slot] => [SlotRow(slot, status)],
-                            var copies => InstanceTable.Rows(copies, status),
+                            var instances => InstanceTable.Rows(instances, status),
                         }
                     ),
             ]
@@ -159,7 +162,8 @@ internal static class StatusTables
             _ => new Cell("up", Tone.Good),
         };
 
-    /// <summary>A resource whose check is bad runs, but does not serve its clients.</summary>
+    /// <summary>The status cell of a slot. It mentions a bad check, because the resource then runs but does not serve
+    /// its clients.</summary>
     public static Cell SlotWord(SlotLine slot, ClusterStatus status) =>
         slot.IsRunning && status.BadChecksOf(slot).Any()
             ? new Cell($"{SlotWord(slot).Text}, check bad", Tone.Bad)

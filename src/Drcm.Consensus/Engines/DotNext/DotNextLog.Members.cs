@@ -53,9 +53,9 @@ public sealed partial class DotNextLog
 
     private bool IsOnlyMember => NewestList.Members is [var only] && only.Name == _options.Self;
 
-    /// <summary>A node with a short log could complete the majority of an outdated list, unless the log has only one
-    /// member. A log that reaches the floor refuses outdated candidates, so after a restart all nodes of cm.cfg count.
-    /// </summary>
+    /// <summary>The nodes of cm.cfg that may get the vote of a joining node. None while its log is short, because
+    /// it could complete the majority of an outdated list, unless the log has only one member. A log that reaches the
+    /// floor refuses outdated candidates, so after a restart all nodes of cm.cfg count.</summary>
     private MemberList Inviters(MembersFile file) =>
         file.Initial.Count == 0
         && (_options.JoinFloor is null ? _store!.LastIndex >= file.Floor : _options.Members.Count == 2)
@@ -164,8 +164,8 @@ public sealed partial class DotNextLog
         return null;
     }
 
-    /// <summary>The engine sends the missing entries to a new node in a few rounds without a pause. If these are not
-    /// enough, the next attempt continues.</summary>
+    /// <summary>Lets a new node catch up, and adds it to the members. The engine sends the missing entries in a few
+    /// rounds without a pause. If these are not enough, the next attempt continues.</summary>
     private async ValueTask<AppendOutcome> JoinAsync(LogMember member, CancellationToken cancellationToken)
     {
         var before = _members!.InForce.Index;
@@ -217,8 +217,9 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>A node may answer nothing for a second while its engine makes it a member. If it were the second voter
-    /// by then, it would not learn that, and the first one would lose its lease.</summary>
+    /// <summary>Waits until the second member has the new member list and answers the leader. A node may answer nothing
+    /// for a second while its engine makes it a member. If it became the second voter meanwhile, it would not learn
+    /// that, and the first voter would lose its lease.</summary>
     private async Task UntilFollowsAsync(LogMember member, byte[] request, CancellationToken cancellationToken)
     {
         var (listIndex, since, hasList) = (NewestListIndex, TimeProvider.System.GetTimestamp(), false);
@@ -276,7 +277,7 @@ public sealed partial class DotNextLog
         MembersChanged?.Invoke();
     }
 
-    /// <summary>Frames and requests can be sent to the members, and to the node that is about to become one.</summary>
+    /// <summary>Gives the transport its peers: the members, and the node that is about to become one.</summary>
     private void ConnectPeers()
     {
         lock (_peersSync)

@@ -81,8 +81,8 @@ public sealed partial class DotNextLog : IReplicatedLog
         await StartEngineAsync(cancellationToken);
     }
 
-    /// <summary>Order: accept no new connections, stop the engine, release its connections, end the readers, and only
-    /// then unmap the files.</summary>
+    /// <summary>Stops the log in this order: accept no new connections, stop the engine, release its connections, end
+    /// the readers, and only then unmap the files.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)

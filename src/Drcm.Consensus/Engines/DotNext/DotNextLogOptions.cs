@@ -3,7 +3,7 @@ using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Settings of one member.</summary>
+/// <summary>Settings of one member of the Raft log.</summary>
 public record DotNextLogOptions : TransportOptions
 {
     /// <summary>Returns the current address of another member, by its name. Null: use the address in the log's member

@@ -71,7 +71,8 @@ internal static class StatusReport
         Leadership leadership
     ) => Quorum.Exists(identity.Id, seen, definition, leadership.Leader);
 
-    /// <summary>A single path is left out, because the line of the node shows the same.</summary>
+    /// <summary>The network paths to a node. Empty if there is only one, because the node's line shows the
+    /// same.</summary>
     public static ImmutableArray<PathLine> Paths(UdpLink udp, NodeId node, double deadAfterMs) =>
         udp.EndPointsOf(node).Count < 2
             ? []

@@ -18,7 +18,7 @@ internal sealed record ScriptContext(NodeId Node, LogIndex Token, string Reason)
 /// <see cref="ScriptRunner"/>.</summary>
 internal sealed record ScriptCall
 {
-    /// <summary>Default: the call belongs to no resource (a fence agent).</summary>
+    /// <summary>The resource of the call; <c>default</c> if there is none, as for a fence agent.</summary>
     public required ResourceId Resource { get; init; }
 
     public required ScriptAction Action { get; init; }
@@ -65,7 +65,7 @@ internal sealed record ScriptCall
     /// resource. If the daemon ends at this moment, its successor and the guard know of the script.</summary>
     public bool IsHeld { get; init; }
 
-    /// <summary>The pipe of its output breaks when the daemon ends. For a program that runs without end, and watches
+    /// <summary>Whether the output pipe breaks when the daemon ends. For a program that runs without end, and watches
     /// that pipe.</summary>
     public bool EndsWithDaemon { get; init; }
 

@@ -11,7 +11,7 @@ namespace Drcm.Node.Host.Scripts;
 internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions options) : IDisposable
 {
     /// <summary>Interval of the checks if the kernel has no descriptor for a process.</summary>
-    private const int LookMilliseconds = 10;
+    private const int PollMilliseconds = 10;
 
     /// <summary>Exit code of a shell whose command may not be executed.</summary>
     private const int NotExecutable = 126;
@@ -103,8 +103,8 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
         );
     }
 
-    /// <summary>Checks first whether the file can be executed: otherwise the shell would report the failure in its own
-    /// words.</summary>
+    /// <summary>Starts the script in a shell that waits until the hold is released. Checks first whether the file can
+    /// be executed: otherwise the shell would report the failure in its own words.</summary>
     private int StartHeld(LaunchPlan plan, Descriptor? input, out int pid)
     {
         pid = 0;
@@ -134,7 +134,7 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
             if (phase == Phase.Running)
                 Wait(phaseEnd - Elapsed, _process, _wake);
             else
-                Wait(TimeSpan.FromMilliseconds(LookMilliseconds), hasEnded ? null : _process, null);
+                Wait(TimeSpan.FromMilliseconds(PollMilliseconds), hasEnded ? null : _process, null);
             _pipe!.Drain(_output, ScriptOutput.BytesMax);
             hasEnded = hasEnded || HasEnded(group.Id);
             if (hasEnded && (phase == Phase.Running || ProcessGroups.IsEmpty(group)))
@@ -186,7 +186,7 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
     private void Wait(TimeSpan limit, Descriptor? process, Descriptor? wake)
     {
         if (_process!.IsInvalid)
-            limit = TimeSpan.FromMilliseconds(Math.Min(limit.TotalMilliseconds, LookMilliseconds));
+            limit = TimeSpan.FromMilliseconds(Math.Min(limit.TotalMilliseconds, PollMilliseconds));
         var milliseconds = (int)Math.Clamp(Math.Ceiling(limit.TotalMilliseconds), 0, int.MaxValue);
         var descriptors = stackalloc Posix.PollFd[3];
         descriptors[0] = new Posix.PollFd(_pipe!.Ours);

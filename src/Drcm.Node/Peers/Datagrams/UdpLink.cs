@@ -14,7 +14,7 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
 {
     private const int ReceiveBufferBytes = 65_536;
 
-    /// <summary>A second of keep-alives from 100 nodes fits into the kernel's queue.</summary>
+    /// <summary>Size of the kernel's receive buffer: enough for a second of keep-alives from 100 nodes.</summary>
     private const int KernelQueueBytes = 4 * 1024 * 1024;
 
     /// <summary>Limit for cached sender addresses: more than any cluster has, so that only strangers exceed

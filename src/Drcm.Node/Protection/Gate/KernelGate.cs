@@ -47,12 +47,12 @@ internal sealed partial class KernelGate : IDisposable
     /// table it was.</summary>
     private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longest time without a look at the ruleset. With the default timing, the orders of an owner come more
+    /// <summary>Longest time without a check of the ruleset. With the default timing, an owner's orders come more
     /// often.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(900);
 
-    /// <summary>The tables of thousands of addresses take long. Their repairs get one part in so many of the
-    /// time.</summary>
+    /// <summary>Time between two repairs, as a multiple of the last repair's duration. Tables with thousands of
+    /// addresses take long to write.</summary>
     private const int RepairShare = 20;
 
     /// <summary>Longest time between two repairs, even after one that has hung.</summary>
@@ -293,7 +293,8 @@ internal sealed partial class KernelGate : IDisposable
         return false;
     }
 
-    /// <summary>A renewal usually has the same array, for which the first comparison is enough.</summary>
+    /// <summary>Compares two lists of addresses. A renewal usually has the same array, so references are compared
+    /// first.</summary>
     private static bool AreSame(ImmutableArray<ScopedAddress> one, ImmutableArray<ScopedAddress> other) =>
         one == other || one.SequenceEqual(other);
 

@@ -68,8 +68,8 @@ internal sealed unsafe class GuardLink : IDisposable
     /// <see cref="GuardMemory.StoodStillFor"/>.</summary>
     public TimeSpan FormerStoodStillFor { get; }
 
-    /// <summary>L: after this time of silence, the guard treats the daemon as frozen, and the daemon the
-    /// guard.</summary>
+    /// <summary>Length of the lease, L. After this time of silence, guard and daemon each treat the other as
+    /// frozen.</summary>
     public TimeSpan Lease => new(Volatile.Read(ref _memory.Header->Lease));
 
     /// <summary>Whether the last table fitted into the memory. Resources of a table that does not fit are not
@@ -163,11 +163,13 @@ internal sealed unsafe class GuardLink : IDisposable
     /// <summary>Records that the loop is running.</summary>
     public void Beat(TimeSpan now) => Volatile.Write(ref _memory.Header->DaemonBeat, now.Ticks);
 
-    /// <summary>Call when the loop has ended, and the program ends in order or restarts in this process. Nothing
-    /// acquires resources from then on, so the deadline may pass without killing the process.</summary>
+    /// <summary>Acknowledges the present order, so that its deadline may pass without killing the process. Call when
+    /// the loop has ended, and the program ends in order or restarts in this process: nothing acquires resources from
+    /// then on.</summary>
     public void Acknowledge() => Give(_memory.Order with { IsAcknowledged = true });
 
-    /// <summary>Call when the daemon ends in order. If nothing is left to release, its guard ends as well.</summary>
+    /// <summary>Tells the guard that the daemon ends in order. If nothing is left to release, the guard ends as
+    /// well.</summary>
     public void Leave()
     {
         Volatile.Write(ref _memory.Header->HasLeft, 1);
@@ -181,8 +183,8 @@ internal sealed unsafe class GuardLink : IDisposable
         _memory.Dispose();
     }
 
-    /// <summary>Acknowledges the order of the earlier daemon first. Its deadline may have passed, but nothing in this
-    /// daemon acquires resources yet.</summary>
+    /// <summary>Registers this daemon in the shared memory. Acknowledges the order of the earlier daemon first: its
+    /// deadline may have passed, but nothing in this daemon acquires resources yet.</summary>
     private void Attach(string watchdog)
     {
         _memory.Write(_memory.Order with { IsAcknowledged = true });

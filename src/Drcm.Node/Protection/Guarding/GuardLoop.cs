@@ -249,7 +249,7 @@ internal sealed unsafe class GuardLoop : IDisposable
         _ = Posix.Read(_wake, ignored, BufferBytes);
     }
 
-    /// <summary>Opened for reading and writing, so that the FIFO never reports its end to the reader.</summary>
+    /// <summary>Opens the FIFO for reading and writing, so that it never reports its end to the reader.</summary>
     private static Descriptor OpenWake(string path)
     {
         const uint ownerOnly = 0x180;

@@ -13,8 +13,7 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
 {
     private const string Reason = "the lease is over: released by the guard";
 
-    /// <summary>Entries that are made once for each definition and token; as many as there are entries in the run
-    /// table.</summary>
+    /// <summary>Cache of the entries, each valid for one definition and token; no larger than the run table.</summary>
     private readonly Dictionary<
         ResourceId,
         (ResourceDefinition Definition, LogIndex Token, ReleaseEntry Entry)
@@ -58,8 +57,8 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
         return entries;
     }
 
-    /// <summary>A script that cannot be run here is left out. The guard's own steps and the process groups
-    /// remain.</summary>
+    /// <summary>Builds the entry of a resource. A script that cannot be run here is left out; the guard's own steps and
+    /// the process groups remain.</summary>
     private ReleaseEntry Make(ResourceDefinition definition, LogIndex token)
     {
         var entry = new ReleaseEntry(definition.Id, [])

@@ -14,7 +14,7 @@ internal sealed partial class ActionExecutor
 
     private static readonly TimeSpan LeftoverLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>For the status call of a script after its stop has failed.</summary>
+    /// <summary>Timeout of a status call, for example after a failed stop.</summary>
     private static readonly TimeSpan StatusLimit = TimeSpan.FromSeconds(5);
 
     /// <param name="killed">Cancels only the last push of replicated directories, not the stop.</param>
@@ -62,10 +62,10 @@ internal sealed partial class ActionExecutor
         left.All(ControlGroups.IsEmpty)
         && (ControlGroups.AreThere || request.Resource is ScriptedDefinition { Agent: not null });
 
-    /// <summary>The visible state of the resource counts more than the exit code of its stop. A stop command may also
-    /// fail because nothing runs any more, as <c>pkill</c> does. An application has therefore stopped when the groups
-    /// in which it lived are empty. If it left no process there, as after <c>docker start</c>, it may run elsewhere.
-    /// Only <c>status</c> is called to find out: <c>watch</c> and <c>ensure_script</c> may start the
+    /// <summary>Decides whether a stop has succeeded. The visible state of the resource counts more than the exit code.
+    /// A stop command may also fail because nothing runs any more, as <c>pkill</c> does. An application has therefore
+    /// stopped when its process groups are empty. If it left no process there, as after <c>docker start</c>, it may run
+    /// elsewhere. Only <c>status</c> is called to find out: <c>watch</c> and <c>ensure_script</c> may start the
     /// resource.</summary>
     private async Task<ActionResult> JudgeAsync(
         ActionRequest request,

@@ -27,12 +27,13 @@ internal sealed partial class ActionExecutor(
 {
     private readonly ScriptTurns _turns = new(runner, turn ?? ScriptTurns.Turn);
 
-    /// <summary>For addresses and crontabs, so that their takeover never waits for services and applications.</summary>
+    /// <summary>Separate queue for the scripts of addresses and crontabs, so that their takeover never waits for
+    /// services and applications.</summary>
     private readonly ScriptTurns _quickTurns = new(runner, turn ?? ScriptTurns.Turn);
 
-    /// <summary>For status calls of services that drcm does not run here. The daemon checks all of them when it
-    /// starts.</summary>
-    private readonly ScriptTurns _patientTurns = new(runner, turn ?? ScriptTurns.Turn);
+    /// <summary>Separate queue for status calls of services that drcm does not run here. The daemon checks all of them
+    /// when it starts.</summary>
+    private readonly ScriptTurns _statusTurns = new(runner, turn ?? ScriptTurns.Turn);
 
     private readonly OcfAgents _agents = new(self, runner);
 
@@ -82,18 +83,18 @@ internal sealed partial class ActionExecutor(
                 await runner.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken)
         );
 
-    private ResourceProbe PatientProbe =>
+    private ResourceProbe QueuedProbe =>
         new(
             async (call, cancellationToken) =>
-                await _patientTurns.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken)
+                await _statusTurns.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken)
         );
 
-    private readonly CustomScripts _site = new(r => workOf(r).Probe());
+    private readonly CustomScripts _customScripts = new(r => workOf(r).Probe());
 
-    /// <summary>Null: nothing is replicated.</summary>
+    /// <summary>The directories that are replicated with resources; null: none.</summary>
     public IReplicatedDirectories? Replicated { get; set; }
 
-    /// <summary>Null: the end of a process is noticed by the next monitor.</summary>
+    /// <summary>Reports the end of a resource's processes at once; null: only the next monitor notices it.</summary>
     public ExitMonitor<ResourceId>? Exits { get; set; }
 
     /// <summary>Asks the OCF agents of a new configuration for their metadata, so that no start has to wait for
@@ -101,12 +102,12 @@ internal sealed partial class ActionExecutor(
     public void Follow(ClusterDefinition definition)
     {
         _agents.Follow(definition);
-        _site.Follow(definition);
+        _customScripts.Follow(definition);
         _ = _shutdown.FollowAsync(definition);
         _ = Aliases.FollowAsync(self, definition);
     }
 
-    /// <summary>The resource starts here soon. Returns at once.</summary>
+    /// <summary>Prepares for a start of the resource that is expected soon. Returns at once.</summary>
     public void Prepare(ResourceDefinition resource)
     {
         workOf(resource).Prepare();
@@ -117,7 +118,8 @@ internal sealed partial class ActionExecutor(
             _logins.Read(call);
     }
 
-    /// <summary>Does not throw if a script fails. Cancelling ends the action as <see cref="Kill"/> does.</summary>
+    /// <summary>Runs one action. Does not throw if a script fails. Cancelling ends the action as <see cref="Kill"/>
+    /// does.</summary>
     public async Task<ActionResult> RunAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         var began = MonotonicClock.Now;
@@ -192,7 +194,7 @@ internal sealed partial class ActionExecutor(
     private async Task<string?> WhyNotStartAsync(ActionRequest request, CancellationToken cancellationToken) =>
         workOf(request.Resource).WhyNotStart()
         ?? await _agents.WhyNotStartAsync(request.Resource)
-        ?? await _site.AwaitFilesystemsAsync(request.Resource, cancellationToken)
+        ?? await _customScripts.AwaitFilesystemsAsync(request.Resource, cancellationToken)
         ?? (Replicated is null ? null : await Replicated.BeforeStartAsync(request, cancellationToken));
 
     private async Task<ActionResult> StartAsync(ActionRequest request, CancellationToken cancellationToken)
@@ -204,7 +206,7 @@ internal sealed partial class ActionExecutor(
             return new ActionResult(request.Id, ActionOutcome.Succeeded, whyStarted);
         }
         _logins.Forget(request.Resource.Id);
-        // Another call of the start program would start a second copy of the application.
+        // Another call of the start program would start a second instance of the application.
         if (
             request.Resource is ApplicationDefinition { AnswersStatus: true }
             && (await Probe.AskAsync(request.Resource, Context(request), StatusLimit, cancellationToken)).State
@@ -215,7 +217,7 @@ internal sealed partial class ActionExecutor(
         if (result.Outcome != ActionOutcome.Succeeded || !CanSee(request.Resource))
             return result;
         var seen = await SeeAsync(request, cancellationToken);
-        if (!_site.IsHere(request.Resource, seen, isStart: true))
+        if (!_customScripts.IsHere(request.Resource, seen, isStart: true))
             return new ActionResult(request.Id, ActionOutcome.Failed, $"the script reported success, but {seen.Why}");
         work.Remember();
         return result;
@@ -242,7 +244,7 @@ internal sealed partial class ActionExecutor(
             };
         }
         var seen = await SeeAsync(request, cancellationToken);
-        if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active)
+        if (_customScripts.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active)
             return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
         if (seen.IsEdited)
             return new ActionResult(request.Id, ActionOutcome.Succeeded, seen.Why) { IsEdited = true };
@@ -253,13 +255,14 @@ internal sealed partial class ActionExecutor(
             : new ActionResult(request.Id, ActionOutcome.Failed, seen.Why);
     }
 
-    /// <summary>A resource that drcm can see counts as present unless it is absent. A service counts as running only if
-    /// its script reports that, because not every script knows <c>status</c>.</summary>
+    /// <summary>Checks whether a resource is on this node. A resource that drcm can see counts as present unless it is
+    /// known to be absent. A service counts as running only if its script reports that, because not every script knows
+    /// <c>status</c>.</summary>
     private async Task<ActionResult> ProbeAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         if (!request.Resource.Id.Kind.CanBeSeen())
         {
-            var answer = await PatientProbe.AskAsync(
+            var answer = await QueuedProbe.AskAsync(
                 request.Resource,
                 Context(request),
                 StatusLimit,

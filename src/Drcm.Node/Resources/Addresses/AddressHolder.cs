@@ -36,10 +36,10 @@ internal sealed class AddressHolder
 
     public AddressHolder(NeighbourProbe probe) => (Probe, _turns) = (probe, new AddressTurns(_lock, ip => LinksOf(ip)));
 
-    /// <summary>How long before a start the neighbours may have been asked for it.</summary>
+    /// <summary>Greatest age of an early probe of the neighbours that a start still uses.</summary>
     internal TimeSpan EarlyMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary><see cref="InterfaceRecord.Of"/>.</summary>
+    /// <summary>The interface indexes that are recorded for a row: <see cref="InterfaceRecord.Of"/>.</summary>
     public Func<IpAddressDefinition, ImmutableArray<uint>> LinksOf { get; init; } = _ => [];
 
     /// <summary>Receives the interface that was found for a row without one, before the address is added.</summary>
@@ -81,7 +81,8 @@ internal sealed class AddressHolder
         }
     }
 
-    /// <summary>The answer of the neighbours, if they were asked for this start already.</summary>
+    /// <summary>Asks the neighbours for the address, or reuses the answer if they were asked for this start
+    /// already.</summary>
     private Task<byte[]?> AnswerAsync(LinkState link, PlacedAddress place, CancellationToken cancellationToken) =>
         _asked.TryRemove(place, out var asked) && MonotonicClock.Now - asked.At < EarlyMax
             ? asked.Answer
@@ -162,8 +163,8 @@ internal sealed class AddressHolder
         }
     }
 
-    /// <summary>An address whose interface was renamed still works there. If another interface has the name now, the
-    /// address has to move to that one.</summary>
+    /// <summary>Checks for the address within a turn. An address whose interface was renamed still works there. If
+    /// another interface has the name now, the address has to move to that one.</summary>
     private static ProbeResult ProbeIn(AddressTurn turn, IpAddressDefinition ip)
     {
         InterfaceAddress[] places = [.. turn.Of(ip)];
@@ -223,8 +224,8 @@ internal sealed class AddressHolder
             return () => true;
         });
 
-    /// <summary>Outgoing connections use the first IPv4 address of a network. If the host's own one was added after
-    /// floating ones, these are removed and added again.</summary>
+    /// <summary>Removes and adds again the floating addresses that precede the host's own one, because outgoing
+    /// connections use the first IPv4 address of a network.</summary>
     /// <param name="held">Rows whose addresses drcm adds itself.</param>
     /// <exception cref="IOException">The task fails with it if the kernel did not answer.</exception>
     public Task PutBehindAsync(InterfaceAddress own, IEnumerable<IpAddressDefinition> held) =>
@@ -322,8 +323,8 @@ internal sealed class AddressHolder
             return _own.Take(gone);
     }
 
-    /// <summary>Call when notifications were lost or have just started: removals before this point will not be
-    /// reported.</summary>
+    /// <summary>Forgets the removals by this object that the kernel has not reported yet. Call when notifications were
+    /// lost or have just started: earlier removals will not be reported.</summary>
     public void ForgetOwn()
     {
         lock (_lock)
@@ -358,8 +359,8 @@ internal sealed class AddressHolder
         return rest + TimingRules.LifetimeReserve;
     }
 
-    /// <summary>If the interface has a permanent address in the same network, the route to that network belongs to the
-    /// permanent address, not to the floating one.</summary>
+    /// <summary>Leaves out the prefix route of an IPv6 address if the interface has a permanent address in the same
+    /// network. The route belongs to the permanent address, not to the floating one.</summary>
     private PlacedAddress WithoutSharedRoute(PlacedAddress place, List<InterfaceAddress> all)
     {
         if (place.Address.AddressFamily != AddressFamily.InterNetworkV6)

@@ -20,7 +20,7 @@ namespace Drcm.Node.Resources.Addresses;
 /// of each. Thread-safe.</summary>
 internal sealed class FloatingAddresses : IDisposable
 {
-    /// <summary>This interface has no neighbours. A cluster on one machine uses it.</summary>
+    /// <summary>The loopback interface, which has no neighbours. A cluster on one machine uses it.</summary>
     private const string Loopback = "lo";
 
     /// <summary>Least time until a gate counts as stuck. With a fast timing, a normal write may outlast D.</summary>
@@ -43,8 +43,8 @@ internal sealed class FloatingAddresses : IDisposable
     private bool _isGateStuck;
     private Rows _held = Rows.None;
 
-    /// <summary>The addresses that the log has assigned to this node. Others may be left of an earlier life: until they
-    /// are removed, they are neither announced nor let through.</summary>
+    /// <summary>The addresses that the log has assigned to this node. Others may be left from an earlier run: until
+    /// they are removed, they are neither announced nor let through.</summary>
     private Rows _assigned = Rows.None;
     private Rows _listed = Rows.None;
 
@@ -192,8 +192,8 @@ internal sealed class FloatingAddresses : IDisposable
         Order();
     }
 
-    /// <summary>If the host has an equal address as its own, the gate and the announcements are limited to the
-    /// interfaces of the row.</summary>
+    /// <summary>Where an address is gated and announced: only on the interfaces of its row if it is link-local, or if
+    /// the host has an equal address as its own; otherwise everywhere.</summary>
     private ImmutableArray<ScopedAddress> PlacesOf((IPAddress Address, IpAddressDefinition Row) ip) =>
         ip.Address.IsIPv6LinkLocal || _ownOfHost.ContainsKey(ip.Address)
             ? ScopedAddress.OnEach(ip.Address, ip.Row, _interfaces.Of(ip.Row))
@@ -230,8 +230,8 @@ internal sealed class FloatingAddresses : IDisposable
         _ending.Dispose();
     }
 
-    /// <summary>The gate closes some time after the end of the lease for which it was set. Most renewals fall into that
-    /// time, so the kernel is not asked for each of them.</summary>
+    /// <summary>Whether the gate's last order covers this end of the lease. The gate closes some time after the end of
+    /// the lease for which it was set. Most renewals fall into that time, and need no call to the kernel.</summary>
     private bool IsGateOpenFor(TimeSpan? leaseEnd) =>
         leaseEnd is { } end
         && _orderedFor is { } ordered
@@ -305,7 +305,8 @@ internal sealed class FloatingAddresses : IDisposable
             _ = _holder.PutBehindAsync(own, rows);
     }
 
-    /// <summary>For own addresses that were added without a report, for example while no daemon ran.</summary>
+    /// <summary>Moves floating addresses after those of the host that were added without a notification, for example
+    /// while no daemon ran.</summary>
     private void CorrectOrder(List<InterfaceAddress> all)
     {
         Rows assigned;
@@ -406,7 +407,8 @@ internal sealed class FloatingAddresses : IDisposable
             return _leaseEnd is { } end && MonotonicClock.Now < end ? _open : [];
     }
 
-    /// <summary>The neighbours may have a former MAC address of its interface.</summary>
+    /// <summary>Announces an address again, because the neighbours may have a former MAC address of its
+    /// interface.</summary>
     private void AnnounceAgain(InterfaceAddress relinked)
     {
         foreach (var address in Leased().Where(a => a.Address.Equals(relinked.Address)))

@@ -26,19 +26,19 @@ internal sealed partial class CrontabPlace(
 {
     private readonly CronRules _rules = rules ?? CronRules.Debian;
 
-    /// <summary>What was last installed, or found installed and right, until the crontab stops. It tells an edited
-    /// template from a damaged copy.</summary>
+    /// <summary>The text of each crontab that was last installed, or found installed and right, until the crontab
+    /// stops. It distinguishes an edited template from a damaged installed file.</summary>
     private readonly ConcurrentDictionary<ResourceId, byte[]> _installed = new();
 
     private const UnixFileMode SystemMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    /// <summary>Cron refuses the crontab of a user if others may read it.</summary>
+    /// <summary>File mode of a user's crontab. Cron refuses one that others may read.</summary>
     private const UnixFileMode UserMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>Null: copies are kept all the same, but not reported.</summary>
+    /// <summary>Records the foreign crontabs that are set aside; null: they are kept, but not reported.</summary>
     public DataSafety? Safety { get; init; }
 
     /// <param name="token">Token of the assignment under which the crontab is installed.</param>
@@ -148,13 +148,14 @@ internal sealed partial class CrontabPlace(
         }
     }
 
-    /// <summary>drcm has written exactly this text. Lease checks do not show that: somebody may have changed a job.
-    /// </summary>
+    /// <summary>Whether drcm has written exactly this text. Lease checks in the text do not prove that: somebody may
+    /// have changed a job.</summary>
     private bool IsOwn(CrontabDefinition crontab, byte[] text) =>
         (_installed.TryGetValue(crontab.Id, out var known) && text.AsSpan().SequenceEqual(known))
         || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
 
-    /// <summary>A start would overwrite the only copy of the template, and a stop would delete it.</summary>
+    /// <summary>Whether the template is the installed file itself. A start would then overwrite the template, and a
+    /// stop would delete it.</summary>
     private static bool WouldReplaceTemplate(CrontabDefinition crontab) =>
         BuiltInScript.Is(crontab)
         && FileFacts.RealPath(crontab.TemplateFile)

@@ -215,8 +215,11 @@ internal sealed partial class AlertDispatcher(
             return null;
         var voters = StatusReport.VotersOf(seen, definition);
         var heard = StatusReport.ConnectedOf(identity, seen, definition, voters);
+        var leader = log.Leadership.Leader is null
+            ? "there is no leader"
+            : $"{log.Leadership.Leader} was the last leader";
         return $"{identity.Id} reaches {heard} of {voters.Count} voters (itself included), "
-            + $"and {(log.Leadership.Leader is null ? "there is no leader" : $"{log.Leadership.Leader} was the last leader")}. "
+            + $"and {leader}. "
             + "Floating addresses and other exclusive resources are stopped here, and nothing is taken over.";
     }
 

@@ -24,11 +24,11 @@ namespace Drcm.Node.Service.Rotation;
 internal sealed partial class KeyRotator
 {
     /// <summary>Interval of checks while a rotation is in progress.</summary>
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Interval of checks while no rotation is in progress: a new leader finds one that the old leader has
     /// started.</summary>
-    private static readonly TimeSpan IdlePace = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
 
@@ -68,7 +68,7 @@ internal sealed partial class KeyRotator
             var answer = await AskLeaderOnceAsync(new KeyRequest(verb), cancellationToken);
             if (answer.Progress is not null || MonotonicClock.Now >= end)
                 return answer;
-            await Task.Delay(Pace, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
         return new KeyAnswer(false, PeerDoor.NoSay(_self.Value));
     }
@@ -80,7 +80,8 @@ internal sealed partial class KeyRotator
         {
             var begins = _begins.Next;
             var isUnderWay = await AdvanceAsync(cancellationToken);
-            await Task.WhenAny(begins, CommonPause.EndAsync(isUnderWay ? Pace : IdlePace, cancellationToken));
+            var interval = isUnderWay ? PollInterval : IdlePollInterval;
+            await Task.WhenAny(begins, CommonPause.EndAsync(interval, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
@@ -161,8 +162,8 @@ internal sealed partial class KeyRotator
         }
     }
 
-    /// <summary>A node that came up during a rotation asks the leader for the new key while its old key is still
-    /// accepted.</summary>
+    /// <summary>Asks the leader for the new key. A node that came up during a rotation does so while its old key is
+    /// still accepted.</summary>
     private async Task<byte[]?> FetchAsync(string fingerprint, CancellationToken cancellationToken)
     {
         if (_log.Leadership is not { Leader: { } leader, IsSelf: false })

@@ -18,7 +18,8 @@ namespace Drcm.Node.Service.Scraping;
 /// scrape read one <see cref="NodeFigures"/>.</summary>
 internal sealed class NodeGauges : IDisposable
 {
-    /// <summary>Each status that a node has had, and each role of a copy, keeps the room of a series.</summary>
+    /// <summary>Series reserved for each node or replica. Each status that a node has had, and each role of a replica,
+    /// keeps the room of a series.</summary>
     private const int WordsMax = 4;
 
     private static readonly double StartedAt =
@@ -113,7 +114,7 @@ internal sealed class NodeGauges : IDisposable
         Func<NodeFigures, IEnumerable<Measurement<double>>> values
     ) => _labelled.Add(m => m.CreateObservableCounter(name, () => Read(values), unit, help));
 
-    /// <summary>Returns no values before the loop's first answer.</summary>
+    /// <summary>Measures from the newest figures; empty before the loop's first answer.</summary>
     private IEnumerable<Measurement<double>> Read(Func<NodeFigures, IEnumerable<Measurement<double>>> values) =>
         _source.Newest is { } figures ? values(figures) : [];
 
@@ -205,7 +206,8 @@ internal sealed class NodeGauges : IDisposable
                 Label("check", check.Nickname)
             );
 
-    /// <summary>Only nodes that have reported have a series.</summary>
+    /// <summary>Whether each node's cm.cfg is the configuration in force. Only nodes that have reported have a
+    /// series.</summary>
     private IEnumerable<Measurement<double>> Matches(NodeFigures f)
     {
         if (f.Seen.State.Definition is null)

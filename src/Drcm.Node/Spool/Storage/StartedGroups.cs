@@ -57,13 +57,13 @@ internal sealed class StartedGroups
     public IReadOnlyList<ProcessGroup> HomesOf(ResourceId resource) =>
         [.. All(resource).Where(g => g.IsHome).Select(g => g.Group)];
 
-    /// <summary>The application was left running in its groups, and no process is there any more.</summary>
+    /// <summary>Whether the application was left running in its groups, and no process is there any more.</summary>
     public bool HasLeft(ResourceId application) =>
         HomesOf(application) is { Count: > 0 } homes
         && homes.All(g => ProcessGroups.IsEmpty(g) && ControlGroups.IsEmpty(g));
 
-    /// <summary>Nothing of the application is left. This is known only if its last successful start has left its
-    /// processes in its groups. Another start with the same row that has failed since did nothing outside of them
+    /// <summary>Whether no process of the application is left. This is known only if its last successful start has left
+    /// its processes in its groups. A later failed start with the same row did nothing outside of them
     /// either.</summary>
     public bool HasEnded(ResourceDefinition application)
     {
@@ -119,8 +119,8 @@ internal sealed class StartedGroups
         Changed?.Invoke();
     }
 
-    /// <summary>The resource has stopped. That it lived in its groups stays known, also if an earlier incarnation had
-    /// started it.</summary>
+    /// <summary>Drops the groups of a stopped resource. Remembers that the resource ran in its groups, also if an
+    /// earlier incarnation had started it.</summary>
     public void Forget(ResourceDefinition stopped)
     {
         lock (_lock)

@@ -70,7 +70,8 @@ public sealed record ConfigSummary
     /// <summary>Voters that may be lost while the others still form a majority.</summary>
     public int LossesSurvived => (Voters.Length - 1) / 2;
 
-    /// <summary>Two nodes do not continue alone if their hosts have no router to ask.</summary>
+    /// <summary>The summary as seen on a host. It has no arbitrator if the host has no router to ask, because neither
+    /// of two nodes continues alone then.</summary>
     public static ConfigSummary On(IHostFacts host, ClusterDefinition definition, bool doAgentsEndHosts = true)
     {
         var summary = Of(definition, doAgentsEndHosts);
@@ -142,7 +143,10 @@ public sealed record ConfigSummary
     }
 
     /// <summary>The summary as lines, each with a label and a text.</summary>
-    public IEnumerable<(string Label, string Text)> Lines()
+    public IEnumerable<(string Label, string Text)> Lines() =>
+        NodeLines().Concat(TimingLines()).Concat(ResourceLines()).Concat(AdviceLines());
+
+    private IEnumerable<(string Label, string Text)> NodeLines()
     {
         yield return ("nodes", string.Join(", ", Nodes.Select(Describe)));
         yield return ("voters", $"{Voters.Length}: {string.Join(", ", Voters)}");
@@ -153,6 +157,10 @@ public sealed record ConfigSummary
             yield return ("does not", clause);
         if (survival.HelpsMost.Length > 0)
             yield return ("helps most", survival.HelpsMost);
+    }
+
+    private IEnumerable<(string Label, string Text)> TimingLines()
+    {
         yield return (
             "dead after",
             $"{Time(Timing.DeadAfter)} of silence ({Timing.DeadAfter / Timing.KeepAliveInterval:0.#} intervals of "
@@ -176,6 +184,10 @@ public sealed record ConfigSummary
                 $"at most {count} on one node ({node}); tested with up to {AddressCount.TestedMax}"
             );
         yield return ("first start", $"waits up to {Time(Timing.InitDead)} for nodes that were never seen");
+    }
+
+    private IEnumerable<(string Label, string Text)> ResourceLines()
+    {
         foreach (var group in Groups)
             yield return (
                 group.Name,
@@ -199,6 +211,10 @@ public sealed record ConfigSummary
                 "needs",
                 $"{user.Key} starts after {List(user.Value, "")}, on whatever node, and stops before a planned stop"
             );
+    }
+
+    private IEnumerable<(string Label, string Text)> AdviceLines()
+    {
         if (!MountWaits.IsEmpty)
             yield return (
                 "waits",
@@ -244,7 +260,8 @@ public sealed record ConfigSummary
             yield return $"{Some([.. group.Select(b => b.Resource)])}: {Wait(group.Key.Budget, group.Key.IsFenced)}";
     }
 
-    /// <summary>The members with the longest release budget determine the wait.</summary>
+    /// <summary>Describes what the failover of a group waits for: its members with the longest release
+    /// budget.</summary>
     private string WaitOf(GroupDefinition group)
     {
         var slow = Budgets.Where(b => group.Members.Contains(b.Resource)).ToArray();

@@ -19,13 +19,13 @@ public static class ConfigTemplate
         keep_applications = 0
         """;
 
-    /// <summary>Clients of the replicated database follow its primary to this address.</summary>
+    /// <summary>Example row of the address at which clients reach the primary of the replicated database.</summary>
     private const string DatabaseAddress = "\n##db, 192.168.122.26";
 
-    /// <summary>The members of the two groups have these nicknames. They run where their group does.</summary>
+    /// <summary>Nicknames of the members of the two example groups. They run where their group does.</summary>
     private static readonly string[] Members = ["shop", "db"];
 
-    /// <summary>In the order of the original's template; later kinds follow.</summary>
+    /// <summary>The resource kinds in the order of the original's template; later kinds follow.</summary>
     private static readonly KindLayout[] Kinds =
     [
         .. new[]

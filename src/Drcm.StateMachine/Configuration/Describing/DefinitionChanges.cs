@@ -7,8 +7,8 @@ namespace Drcm.StateMachine.Configuration.Describing;
 /// impossible while the cluster runs.</summary>
 public static class DefinitionChanges
 {
-    /// <summary>From the second level on, an edited cm.cfg can change what an operator's command cannot, because each
-    /// node reads it before it counts.</summary>
+    /// <summary>Remedy for a change that <c>config apply</c> cannot make. From the second feature level on, an edited
+    /// cm.cfg can make it, because each node reads the file before it takes effect.</summary>
     private const string ByRestart =
         "copy this cm.cfg to /etc/drcm on every node, "
         + "then run /usr/lib/drcm/renew on one node after the other (docs/howto.md#edit-the-file-on-every-node)";

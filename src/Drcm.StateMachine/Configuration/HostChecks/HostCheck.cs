@@ -59,7 +59,8 @@ public static class HostCheck
     private static bool Serves(NodeDefinition? here, Diagnostic finding) =>
         here is null || finding.Prevents is not { } resource || ReleaseRules.MayRun(here, resource);
 
-    /// <summary>A file on a shared disk is there when the node has mounted the disk.</summary>
+    /// <summary>Whether a missing file belongs on a shared disk. Such a file is there once the node has mounted the
+    /// disk.</summary>
     private static bool IsOnDisk(CmConfigFile file, Diagnostic finding) =>
         finding.Missing.Length > 0 && StorageCheck.IsOnClusterDisk(file.Definition!, finding.Missing);
 

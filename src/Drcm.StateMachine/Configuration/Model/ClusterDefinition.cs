@@ -29,7 +29,8 @@ public sealed record ClusterDefinition
     /// shows whether an interface works.</summary>
     public ImmutableArray<string> LinkCheckAddresses { get; init; } = [];
 
-    /// <summary>False for <c>arbitration_ip = none</c>.</summary>
+    /// <summary>Whether a node of a pair may continue alone by asking an arbitrator. False for <c>arbitration_ip =
+    /// none</c>.</summary>
     public bool GoesAlone { get; init; } = true;
 
     /// <summary>True for two voters without a witness that have an arbitrator or fence agents. One of the two may
@@ -58,11 +59,11 @@ public sealed record ClusterDefinition
                     .Where(a => a.Length > 0)
             );
 
-    /// <summary>In file order, which decides between backup nodes (docs/internals/architecture.md, Resources and
-    /// slots).</summary>
+    /// <summary>The nodes in file order, which decides between backup nodes (docs/internals/architecture.md, Resources
+    /// and slots).</summary>
     public required ImmutableArray<NodeDefinition> Nodes { get; init; }
 
-    /// <summary>Sorted by kind. Resources of the same kind are in file order.</summary>
+    /// <summary>The resources, sorted by kind. Those of the same kind are in file order.</summary>
     public required ImmutableArray<ResourceDefinition> Resources { get; init; }
 
     /// <summary><c>[CM_GROUPS]</c>, in file order. The lists of the nodes name the members, not the group.</summary>
@@ -74,7 +75,8 @@ public sealed record ClusterDefinition
     /// <summary>The rows of each <see cref="ServerSection"/>, in file order.</summary>
     public ImmutableArray<ServerLine> ServerLines { get; init; } = [];
 
-    /// <summary>Not a key of cm.cfg: the cluster keeps the rule under which the configuration was applied.</summary>
+    /// <summary>The rule for which file systems a resource is assumed to use. Not a key of cm.cfg: the cluster keeps
+    /// the rule under which the configuration was applied.</summary>
     public UseRule UseRule { get; init; } = UseRule.First;
 
     /// <summary><c>[CM_REPLICATION]</c>, in file order.</summary>

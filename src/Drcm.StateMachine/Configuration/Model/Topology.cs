@@ -120,7 +120,7 @@ public sealed class Topology
     /// <summary>The slots of a resource, one for each of its homes.</summary>
     public IEnumerable<SlotId> SlotsOf(ResourceId resource) => _byResource[resource];
 
-    /// <summary>Null if the slot is not configured. Faster than <see cref="Slots"/>.</summary>
+    /// <summary>The slot with this identifier; null if it is not configured. Faster than <see cref="Slots"/>.</summary>
     public SlotTopology? SlotOf(SlotId id) => _byId.GetValueOrDefault(id);
 
     /// <summary>The slots whose home is the node.</summary>
@@ -168,8 +168,8 @@ public sealed class Topology
         return _usersTime.GetValueOrDefault(resource);
     }
 
-    /// <summary>Computes the times. Each resource is counted after all resources that start after it. This ends,
-    /// because <see cref="Configuration.Reading"/> refuses an order with a cycle.</summary>
+    /// <summary>Computes <see cref="UsersTime"/> of all resources. Each is counted after all resources that start after
+    /// it. The loop ends, because <see cref="Configuration.Reading"/> refuses an order with a cycle.</summary>
     private ImmutableSortedDictionary<ResourceId, TimeSpan> UsersTimes()
     {
         var open = After.ToDictionary(a => a.Key, _ => 0);
@@ -272,7 +272,7 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     /// <summary>What the resource uses on its node: <see cref="Topology.Uses"/>.</summary>
     public ImmutableArray<ResourceId> Uses { get; private set; } = [];
 
-    /// <summary>It uses something that does not move with it.</summary>
+    /// <summary>Whether the slot uses a resource that does not move with it.</summary>
     public bool UsesOthers { get; private set; }
 
     /// <summary>True if failures of the slot never move it: in a group, a faulty crontab is no reason to move a

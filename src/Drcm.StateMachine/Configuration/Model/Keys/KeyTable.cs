@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys of one section.</summary>
+/// <summary>The keys of one section of cm.cfg.</summary>
 public sealed class KeyTable
 {
     private readonly ImmutableSortedDictionary<string, ConfigKey> _keys;
@@ -31,7 +31,7 @@ public sealed class KeyTable
                     + "first one in this file comes first",
         };
 
-    /// <summary>The rows of this section have no keys.</summary>
+    /// <summary><c>[CM_GROUPS]</c>, whose rows have no keys.</summary>
     public static KeyTable Groups { get; } =
         new(GroupDefinition.Section, GroupDefinition.Form, [])
         {

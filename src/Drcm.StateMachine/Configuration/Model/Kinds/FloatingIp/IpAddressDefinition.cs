@@ -1,5 +1,6 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
+/// <summary>A floating IP address: one row of <c>[CM_IPADDRS]</c>.</summary>
 public sealed record IpAddressDefinition : ScriptedDefinition
 {
     /// <summary>Netmask and interface of a row that leaves them out.</summary>
@@ -133,8 +134,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     internal override ImmutableArray<string> Columns => [Id.Nickname, Address, Netmask, Interface, Script];
 
-    /// <summary>The interface is left out if there are several. The agent then finds the right one by the routes of its
-    /// host.</summary>
+    /// <summary>The parameters for an OCF agent. The interface is left out if there are several; the agent then finds
+    /// the right one by the routes of its host.</summary>
     internal override ImmutableArray<(string Name, string Value)> AgentParameters =>
         [
             ("ip", Address),
@@ -143,7 +144,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             .. Devices is [var device] ? [("nic", device)] : Array.Empty<(string, string)>(),
         ];
 
-    /// <summary>The script has no <c>watch</c>, because the daemon itself monitors addresses.</summary>
+    /// <summary>The script call for an action; none for <c>watch</c>, because the daemon itself monitors
+    /// addresses.</summary>
     private protected override ScriptLine? OwnScriptFor(ScriptAction action) =>
         action == ScriptAction.Watch ? null : new(Script, Address, Netmask, BareInterface, action.Word());
 
