@@ -9,7 +9,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Carries out one order at a time.</summary>
+/// <summary>Carries out one order of the log at a time on the local server, mostly through <see cref="FollowOrders"/>
+/// and <see cref="PrimaryOrders"/>. Also runs the periodic check between orders.</summary>
 internal sealed class OrderRunner
 {
     private readonly ReplicaContext _context;
@@ -44,7 +45,7 @@ internal sealed class OrderRunner
     public string? ReplayProblem => _own.Holds.Left ?? _replay.Problem;
 
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
-    /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
+    /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         _state.Progress = new OrderProgress(order.Entry) { Loss = order.Loss };
@@ -54,7 +55,7 @@ internal sealed class OrderRunner
         await new RestoredExchange(_context).RunAsync(order, _hold, cancellationToken);
         if (order is StopReplica && _replica.Other.MayBeThere)
         {
-            ForgetCopy();
+            ForgetReplica();
             return;
         }
         if (order is not StopReplica)
@@ -65,7 +66,8 @@ internal sealed class OrderRunner
             _own.Origin.IsCompared = false;
         _hasRun = true;
         await new ForeignServer(_context, _own.Server, _hold).EndAsync(order, cancellationToken);
-        // Without new sessions, no list is proven and no handover is made. The stop leads to a takeover.
+        // Without new sessions, no list of synchronous replicas is proven and no switchover is made. The stop leads to
+        // a takeover.
         if (order is Serve or SwitchOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken))
             throw new DatabaseException("PostgreSQL does not run");
         if (order is Follow && !_hold.IsOn)
@@ -76,7 +78,7 @@ internal sealed class OrderRunner
             order switch
             {
                 Follow follow => _replica.FollowAsync(follow, cancellationToken),
-                DetachReplica silent => _replica.FallSilentAsync(silent, cancellationToken),
+                DetachReplica detach => _replica.FallSilentAsync(detach, cancellationToken),
                 Promote promote => _primary.PromoteAsync(promote),
                 Serve serve => _primary.ServeAsync(serve, cancellationToken),
                 SwitchOver switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
@@ -87,9 +89,10 @@ internal sealed class OrderRunner
         );
     }
 
-    /// <summary>Keeps the order carried out.</summary>
+    /// <summary>The periodic check after an order: keeps the server in the ordered state, and collects its
+    /// problems.</summary>
     /// <exception cref="DatabaseException">The order has to be repeated.</exception>
-    /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
+    /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task LookAfterAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         if (order is DetachReplica && !_own.Running.IsReady)
@@ -130,9 +133,9 @@ internal sealed class OrderRunner
     /// <summary>Clears what an interrupted order has left on a running server.</summary>
     private async Task PrepareRunningServerAsync(Postmaster server)
     {
-        // A daemon that was killed during a planned move has left the server closed.
+        // A daemon that was killed during a switchover has left the server closed.
         DatabaseServer.LetClientsIn(server.Id);
-        // One that was killed during a trial may have left it with settings that let no session in.
+        // A daemon that was killed during a trial may have left it with settings that let no session in.
         if (!_hasRun && server.IsOwn(_context.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
             _own.Server.Reload();
         // In maintenance, the order may be refused before it asks for the session.
@@ -145,7 +148,8 @@ internal sealed class OrderRunner
         if (_hold.IsOn || _own.Server.Running is not { } server)
             return;
         await _own.Server.StopAsync(cancellationToken);
-        // Rule 11: the last look at the primary may have missed its last rows.
+        // Store the final WAL position, so that data which are set back later are noticed (rule 11). The last poll may
+        // have missed the last commits.
         if (
             server.IsPrimary
             && ControlFile.Of(_context.Files) is { IsStoppedPrimary: true } control
@@ -157,8 +161,8 @@ internal sealed class OrderRunner
         _upkeep.Archive.NoteStop();
     }
 
-    /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the
-    /// database again.</summary>
+    /// <summary>Stops the server, and removes drcm's settings, slots and stored state. The data then count as foreign,
+    /// because they may change before the node has this database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
         _state.ClearCheckResult();
@@ -166,7 +170,7 @@ internal sealed class OrderRunner
         await _own.Server.StopAsync(cancellationToken);
         ReplicaSlots.RemoveAll(_context.Files);
         DatabaseSettings.Remove(_context.Files);
-        ForgetCopy();
+        ForgetReplica();
         if (!isPrimary)
             return;
         _context.Notice(
@@ -175,7 +179,7 @@ internal sealed class OrderRunner
         );
     }
 
-    private void ForgetCopy()
+    private void ForgetReplica()
     {
         new FormerServer(_context).Forget();
         _context.Memory.BeginAnew();

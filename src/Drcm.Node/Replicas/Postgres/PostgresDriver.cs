@@ -13,7 +13,9 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Carries out the orders of the log with PostgreSQL.</summary>
+/// <summary>Drives this node's server of one PostgreSQL database. Carries out the newest order of the log in the
+/// background, retries it until it succeeds, and then checks the server periodically. Also builds the reports from
+/// which the leader decides takeovers.</summary>
 internal sealed class PostgresDriver : IReplicaDriver
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
@@ -21,19 +23,20 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>The pause after a costly failure doubles up to this.</summary>
     private static readonly TimeSpan RetryIntervalMax = TimeSpan.FromMinutes(2);
 
-    /// <summary>A finer figure would only make each report differ from the one before.</summary>
-    private const long DelayStepMs = 100;
+    /// <summary>Resolution of the reported replication lag. A finer one would only make each report differ from the
+    /// last.</summary>
+    private const long LagStepMs = 100;
 
-    /// <summary>How soon a change by somebody else is noticed.</summary>
+    /// <summary>Interval of the periodic check, which notices changes by somebody else.</summary>
     private static readonly TimeSpan UpkeepInterval = TimeSpan.FromSeconds(2);
 
     private readonly ReplicaContext _context;
     private readonly LocalSession _workSession;
     private readonly WorkState _state;
-    private readonly OrderRunner _work;
+    private readonly OrderRunner _runner;
     private readonly ServerUpkeep _upkeep;
     private readonly ServerWatch _watch;
-    private readonly HangWatch _idle;
+    private readonly HangWatch _hangWatch;
     private readonly LackingTablespace _tablespace;
     private readonly ReplicaCrashes _crashes;
     private readonly LostPrimary _lostPrimary;
@@ -54,11 +57,10 @@ internal sealed class PostgresDriver : IReplicaDriver
     private TlsDemand? _tls;
     private long? _firstFailure;
 
-    /// <summary>The first look that has found no stream since the last one that did, or since the order; 0: none.
-    /// </summary>
+    /// <summary>Time of the first poll that found no WAL stream, since the last stream or the order; 0: none.</summary>
     private long _unconnectedAt;
 
-    /// <summary>A replica: the last known report of a primary. It stays while that one's daemon restarts.</summary>
+    /// <summary>A replica: the last known report of a primary. It stays while the primary's daemon restarts.</summary>
     private ReplicaReport? _primary;
 
     private bool _hasSampledReplica;
@@ -68,7 +70,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _context = context;
         _workSession = new LocalSession(context.Files);
         _watch = new ServerWatch(context);
-        _idle = new HangWatch(context, _hold);
+        _hangWatch = new HangWatch(context, _hold);
         _tablespace = new LackingTablespace(context.Files);
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
         _lostPrimary = new LostPrimary(context);
@@ -78,7 +80,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             _order is StayStopped && _done is StayStopped stop ? stop.Entry : null
         );
         _state = new WorkState(context.Time, () => Progressed?.Invoke());
-        _work = new OrderRunner(context, _workSession, _hold, _upkeep, _state);
+        _runner = new OrderRunner(context, _workSession, _hold, _upkeep, _state);
     }
 
     /// <summary>Called when the next report will tell something new.</summary>
@@ -92,7 +94,8 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public DatabaseFiles Files => _context.Files;
 
-    /// <summary>A server that runs is also found through a new link.</summary>
+    /// <summary>Whether the data directory may be elsewhere by now: no server runs, or the path has become a link. A
+    /// running server is also found through a new link.</summary>
     public bool MayHaveMoved => Server is null || FileFacts.RealPath(Files.Data) != Files.Data;
 
     public int? Server => _server.Running?.Id;
@@ -104,7 +107,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
             .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
             .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
-            .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _idle.Problem),
+            .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _hangWatch.Problem),
             .. _state.Problems,
             .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
             .. ReplicaProblem.IfAny(
@@ -139,7 +142,7 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public void Take(ReplicaOrder order)
     {
-        // A replica would otherwise keep trying with a demand that cm.cfg has taken back.
+        // A replica would otherwise keep trying with a TLS demand that cm.cfg has taken back.
         var tls = _context.Tls();
         var isSame =
             _order?.Entry == order.Entry
@@ -181,17 +184,17 @@ internal sealed class PostgresDriver : IReplicaDriver
         return replaced;
     }
 
-    /// <summary>The next order is carried out even if it looks like the last one.</summary>
+    /// <summary>Forgets the last order, so that the next one is carried out even if it is the same.</summary>
     public void Forget() => _order = null;
 
-    /// <exception cref="IOException">The memory of the copy cannot be stored. Without that, nothing may be
+    /// <exception cref="IOException">The state of the replica cannot be stored. Without that, nothing may be
     /// reported.</exception>
     public async Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken)
     {
-        // A mistake in the program ends the daemon. Otherwise nobody would look after the copy any more.
+        // A bug ends the daemon. Otherwise nothing would manage the replica any more.
         if (_running.IsFaulted)
             await _running;
-        // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other
+        // The stored state is read first, because a promotion is in the progress before it is stored. Read the other
         // way round, a promotion could look like a stopped primary.
         var before = _context.Memory.Stored;
         // The name comes after the progress: what is said of a former copy must not count for its successor, nor the
@@ -201,33 +204,33 @@ internal sealed class PostgresDriver : IReplicaDriver
         var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;
         var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
         await _state.PortClosed;
-        var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
-        if (look is { IsPrimary: false })
-            await HearPrimaryAsync(cancellationToken);
-        if (look is not null)
-            _context.Memory.Know(copy, look.Known);
-        var memory = _context.Memory.Stored;
-        if (look is { IsStreaming: true })
+        var facts = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
+        if (facts is { IsPrimary: false })
+            await UpdatePrimaryReportAsync(cancellationToken);
+        if (facts is not null)
+            _context.Memory.Know(copy, facts.Known);
+        var stored = _context.Memory.Stored;
+        if (facts is { IsStreaming: true })
             _unconnectedAt = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
         else if (_unconnectedAt == 0 && !_watch.IsAsking)
             _unconnectedAt = _context.Time.GetTimestamp();
-        var isPrimary = look is { IsPrimary: true };
+        var isPrimary = facts is { IsPrimary: true };
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
         // A disk that hangs or is missing is not asked for its free space.
         _whyDiskFull = _watch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_context.Files);
         var report = new ReplicaReport(
             _context.Database,
-            memory.Name,
-            RoleOf(progress, look),
-            EndOf(progress, look, memory)
+            stored.Name,
+            RoleOf(progress, facts),
+            EndOf(progress, facts, stored)
         )
         {
-            Used = memory.Name == before.Name ? before.Used : memory.Used,
-            IsStray = memory.IsStray,
+            Used = stored.Name == before.Name ? before.Used : stored.Used,
+            IsStray = stored.IsStray,
             Flushed = answer?.Flushed ?? [],
         };
-        report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, look);
+        report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, facts);
         return isPrimary ? WithPrimaryFacts(report, progress) : report;
     }
 
@@ -250,8 +253,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         await _watch.DisposeAsync();
     }
 
-    /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that
-    /// serves.</summary>
+    /// <summary>Whether the node has given up the first start of the database. It tries nothing more meanwhile, so that
+    /// the log does not withdraw a database that serves.</summary>
     private bool HasGivenUp => _hasFailedToBegin && _context.MayGiveUp();
 
     private string? WhyHung =>
@@ -266,24 +269,24 @@ internal sealed class PostgresDriver : IReplicaDriver
         const ProblemEffects differs = ProblemEffects.DiffersFromPrimary;
         return
         [
-            .. ReplicaProblem.IfAny(ProblemCode.ReplayStalled, differs, isFollowing ? _work.ReplayProblem : null),
+            .. ReplicaProblem.IfAny(ProblemCode.ReplayStalled, differs, isFollowing ? _runner.ReplayProblem : null),
             .. ReplicaProblem.IfAny(ProblemCode.Settings, differs, _upkeep.Unlike),
             .. ReplicaProblem.IfAny(ProblemCode.ReplicationSlots, differs, isFollowing ? _upkeep.Slots.Lacking : null),
         ];
     }
 
     /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
-    private WalEnd EndOf(OrderProgress progress, ServerFacts? look, StoredReplica memory)
+    private WalEnd EndOf(OrderProgress progress, ServerFacts? facts, StoredReplica stored)
     {
         // Without a primary, a replica shows only what it has replayed.
         var end = progress.Silent
-            ?? look switch
+            ?? facts switch
             {
-                { End.Timeline: > 0 } => look.End,
-                null => memory.Known,
-                _ => BestEffort.Read(() => TimelineFile.Corrected(_context.Files, memory.Known), memory.Known),
+                { End.Timeline: > 0 } => facts.End,
+                null => stored.Known,
+                _ => BestEffort.Read(() => TimelineFile.Corrected(_context.Files, stored.Known), stored.Known),
             };
-        return memory.Follows(progress.Loss) || memory.IsStray ? end : default;
+        return stored.Follows(progress.Loss) || stored.IsStray ? end : default;
     }
 
     private ReplicaReport WithHealth(ReplicaReport report, bool isPrimary, bool lacksTablespace)
@@ -306,15 +309,15 @@ internal sealed class PostgresDriver : IReplicaDriver
         };
     }
 
-    private ReplicaReport WithProgress(ReplicaReport report, OrderProgress progress, ServerFacts? look) =>
+    private ReplicaReport WithProgress(ReplicaReport report, OrderProgress progress, ServerFacts? facts) =>
         report with
         {
             Entry = progress.Entry,
-            IsSilent = progress.Silent is not null && look is not { IsPrimary: true },
-            Receipt = ReceiptOf(progress, look),
-            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
-            Replayed = look?.Replayed ?? 0,
-            DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
+            IsSilent = progress.Silent is not null && facts is not { IsPrimary: true },
+            Receipt = StreamStateOf(progress, facts),
+            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
+            Replayed = facts?.Replayed ?? 0,
+            DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
             Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
         };
 
@@ -329,37 +332,39 @@ internal sealed class PostgresDriver : IReplicaDriver
             IsArchiveBehind = _upkeep.Archive.IsBehind,
         };
 
-    private long? DelayOf(OrderProgress progress, ServerFacts replica) =>
+    private long? ReplicationLagOf(OrderProgress progress, ServerFacts replica) =>
         _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, replica), replica.Replayed) is { } delay
-            ? (long)delay.TotalMilliseconds / DelayStepMs * DelayStepMs
+            ? (long)delay.TotalMilliseconds / LagStepMs * LagStepMs
             : null;
 
-    /// <summary>A WAL receiver that hangs keeps the last end that it has seen, so the primary's own report counts, too.
-    /// So does one whose primary is lost, for a minute.</summary>
+    /// <summary>The end of the primary's WAL, for the replication lag; null: unknown. The primary's own report counts
+    /// too, because a WAL receiver keeps the last end that it has seen if it hangs, and for a minute if its primary is
+    /// lost.</summary>
     private long? PrimaryEndOf(OrderProgress progress, ServerFacts replica) =>
         replica.PrimaryEnd is not { } seen || (progress.Followed is not null && !replica.IsStreaming) ? null
         : _lostPrimary.IsSilent ? null
-        : _primary?.End is { } heard && heard.Timeline == replica.End.Timeline ? Math.Max(seen, heard.Position)
+        : _primary?.End is { } reported && reported.Timeline == replica.End.Timeline ? Math.Max(seen, reported.Position)
         : seen;
 
-    /// <summary>At the first look, it is not known yet which primary the replica follows.</summary>
-    private async Task HearPrimaryAsync(CancellationToken cancellationToken)
+    /// <summary>Updates the last known report of the primary. The first poll takes that of any primary, because it is
+    /// not known yet which one the replica follows.</summary>
+    private async Task UpdatePrimaryReportAsync(CancellationToken cancellationToken)
     {
-        var heard = _hasSampledReplica ? [] : await _context.ReplicaReports().WaitAsync(cancellationToken);
-        _primary = _upkeep.Primary ?? heard.FirstOrDefault(copy => copy.Role == ReplicaRole.Primary) ?? _primary;
+        var reported = _hasSampledReplica ? [] : await _context.ReplicaReports().WaitAsync(cancellationToken);
+        _primary = _upkeep.Primary ?? reported.FirstOrDefault(report => report.Role == ReplicaRole.Primary) ?? _primary;
         _hasSampledReplica = true;
     }
 
-    /// <summary>A replica has ended by itself, somebody has promoted it, or somebody has started a stopped
-    /// server.</summary>
+    /// <summary>Whether a completed order has to be repeated: a replica has ended by itself, somebody has promoted it,
+    /// or somebody has started a stopped server.</summary>
     private bool IsUndone(ReplicaOrder order) =>
         order is StayStopped
             ? !_hold.IsOn && _server.Running is not null
             : order is Follow or DetachReplica
                 && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
 
-    private static ReplicaRole RoleOf(OrderProgress progress, ServerFacts? look) =>
-        look switch
+    private static ReplicaRole RoleOf(OrderProgress progress, ServerFacts? facts) =>
+        facts switch
         {
             _ when progress.IsPromoting => ReplicaRole.Promoting,
             _ when progress.IsSwitchedOver => ReplicaRole.Down,
@@ -368,8 +373,8 @@ internal sealed class PostgresDriver : IReplicaDriver
             _ => ReplicaRole.Standby,
         };
 
-    private StreamState ReceiptOf(OrderProgress progress, ServerFacts? look) =>
-        look switch
+    private StreamState StreamStateOf(OrderProgress progress, ServerFacts? facts) =>
+        facts switch
         {
             { IsStreaming: true } => StreamState.Streaming,
             _ when progress.IsReturning => StreamState.Lost,
@@ -434,28 +439,28 @@ internal sealed class PostgresDriver : IReplicaDriver
     {
         if (!ReferenceEquals(_done, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
         {
-            (_state.LastError, _hasFailedToBegin) = (whyHung, _idle.MayGiveUp);
+            (_state.LastError, _hasFailedToBegin) = (whyHung, _hangWatch.MayGiveUp);
             return;
         }
         _done = order;
         _state.LastError = null;
         if (order is not (StopReplica or StayStopped))
-            await _work.LookAfterAsync(order, cancellationToken);
+            await _runner.LookAfterAsync(order, cancellationToken);
     }
 
     /// <returns>Why the order was abandoned as hung; null: it is carried out.</returns>
     private async Task<string?> CarryOutAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         if (order is Promote or DetachReplica)
-            return await _idle.RunAsync(end => _work.RunAsync(order, end), cancellationToken);
-        await _work.RunAsync(order, cancellationToken);
+            return await _hangWatch.RunAsync(end => _runner.RunAsync(order, end), cancellationToken);
+        await _runner.RunAsync(order, cancellationToken);
         return null;
     }
 
     private void Fail(string why)
     {
         _state.LastError = why;
-        _firstFailure = _idle.MayGiveUp ? _firstFailure ?? _context.Time.GetTimestamp() : null;
+        _firstFailure = _hangWatch.MayGiveUp ? _firstFailure ?? _context.Time.GetTimestamp() : null;
         _hasFailedToBegin = _firstFailure is { } first && _context.Time.GetElapsedTime(first) >= _context.BeginTimeout;
     }
 }

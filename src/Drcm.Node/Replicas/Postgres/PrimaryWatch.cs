@@ -7,12 +7,13 @@ using Drcm.StateMachine.Leases.Guarding;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>The daemon's part of <see cref="PrimaryDeadline"/>: lists the primaries for the guard, probes them while
-/// the node has no lease, and stops those whose replicas confirm nothing. It also watches those that an earlier daemon
-/// has listed, because a daemon without a quorum gets no order from the log. Thread-safe.</summary>
+/// <summary>Stops a primary whose node has no lease and whose replicas confirm no commits, because another node may
+/// have taken over. This is the daemon's part of <see cref="PrimaryDeadline"/>: it lists the primaries for the guard,
+/// and probes them while the node has no lease. It also watches those that an earlier daemon has listed, because a
+/// daemon without a quorum gets no order from the log. Thread-safe.</summary>
 internal sealed class PrimaryWatch : IPrimaryWatch
 {
-    /// <summary>A refusal can end the lease at any time (O8).</summary>
+    /// <summary>The longest pause between two checks of the lease, which a refusal can end at any time (O8).</summary>
     private static readonly TimeSpan PollIntervalMax = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -20,7 +21,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     private readonly Action<string> _notice;
     private readonly CancellationTokenSource _end = new();
 
-    /// <summary>For each place of the table; complete: the place is free.</summary>
+    /// <summary>The watching task for each place of the table; completed: the place is free.</summary>
     private readonly Task[] _watches = [.. Enumerable.Repeat(Task.CompletedTask, PrimaryTable.Places)];
     private bool _isEnded;
 
@@ -51,7 +52,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
         {
             if (_isEnded)
                 return;
-            // A mistake in the program ends the daemon.
+            // A bug ends the daemon.
             if (_watches.FirstOrDefault(watch => watch.IsFaulted) is { } failed)
                 throw failed.Exception!;
             var listed = Places.FirstOrDefault(place => _table.ServerAt(place) == server, -1);
@@ -59,7 +60,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
                 _table.Free(listed);
             if (listed >= 0 || !needsBacking || ProcessStat.Of(server) is not { } process)
                 return;
-            // Without a free place, the next look tries again.
+            // Without a free place, the next poll tries again.
             if (Array.FindIndex(_watches, watch => watch.IsCompleted) is not (>= 0 and var free))
                 return;
             _table.List(free, process, MonotonicClock.Now);
@@ -67,7 +68,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
         }
     }
 
-    /// <summary>The primaries stay listed, for the guard and the next daemon.</summary>
+    /// <summary>Ends the watch. The primaries stay listed, for the guard and the next daemon.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_lock)
@@ -84,7 +85,8 @@ internal sealed class PrimaryWatch : IPrimaryWatch
 
     private void Begin(int place) => _watches[place] = Task.Run(() => WatchAsync(place, _end.Token));
 
-    /// <summary>Never waits for the server or its disk.</summary>
+    /// <summary>Watches one primary until it ends or leaves the table. Never waits for the server or its
+    /// disk.</summary>
     private async Task WatchAsync(int place, CancellationToken end)
     {
         var (server, deadline) = (_table.ServerAt(place), PrimaryDeadline.OfDaemon());
@@ -126,7 +128,8 @@ internal sealed class PrimaryWatch : IPrimaryWatch
             await PauseAsync(TimeSpan.Zero, end);
     }
 
-    /// <summary>A session would take one of the few places that PostgreSQL reserves for superusers.</summary>
+    /// <summary>Closes the probe's session, which takes one of the few connections that PostgreSQL reserves for
+    /// superusers.</summary>
     private static async Task<bool> CloseAsync(CommitProbe probe)
     {
         await probe.DisposeAsync();

@@ -12,10 +12,11 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Describes the copies that this node has of the databases in <c>[CM_POSTGRES]</c>.</summary>
-/// <param name="spool">Keeps what must not be forgotten about each copy.</param>
-/// <param name="configured">The present configuration. It is read at each use, so that a copy need not be described
-/// again when it changes, unless its own row does.</param>
+/// <summary>Finds this node's files of each database in <c>[CM_POSTGRES]</c>, and builds its
+/// <see cref="ReplicaContext"/>.</summary>
+/// <param name="spool">The folder that keeps the stored state of each replica.</param>
+/// <param name="configured">The present configuration. It is read at each use, so that a context need not be rebuilt
+/// when it changes, unless its own row does.</param>
 /// <param name="notice">Receives what an administrator should know.</param>
 internal sealed class ReplicaContexts(
     NodeId self,
@@ -29,7 +30,8 @@ internal sealed class ReplicaContexts(
 
     private readonly DatabaseSearch _search = new();
 
-    /// <summary>A node that has left the configuration keeps the primary until another one has it.</summary>
+    /// <summary>All nodes that were seen in the configuration. A node that has left the configuration keeps the primary
+    /// until another one has it.</summary>
     private readonly ConcurrentDictionary<NodeId, NodeDefinition> _known = [];
 
     /// <summary>The data directory of each row that was found, by the row's value.</summary>
@@ -37,7 +39,7 @@ internal sealed class ReplicaContexts(
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>That of the daemon.</summary>
+    /// <summary>The daemon's keeper of former data.</summary>
     public DataSafety Safety { get; init; } = new(spool);
 
     /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not
@@ -58,24 +60,24 @@ internal sealed class ReplicaContexts(
     public Action<string, string> SetAside { get; init; } = (_, _) => { };
 
     /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing
-    /// and the first copy will replace it.</summary>
+    /// and the first base backup will replace it.</summary>
     /// <exception cref="DatabaseException">There is none, or this node cannot run it. The message says what to do. It
     /// may be repeated.</exception>
-    /// <exception cref="IOException">The spool refuses.</exception>
+    /// <exception cref="IOException">The spool cannot be written.</exception>
     public async Task<ReplicaContext> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
     {
         var name = row.Id.Nickname;
         var isJoining = AgreementOf(name).TakeJoin(row.Cluster);
-        await new UpgradeStateFile(Memory(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
+        await new UpgradeStateFile(StateFileOf(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
-            if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why)
+            if (StateFileOf(name).WhyMissing(missing.Name, missing.State) is { } why)
                 throw new DatabaseException(why);
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
         _found[row.Cluster] = files.Data;
-        // As on the way back from a major upgrade.
+        // Kept data may be in use again, as on the way back from a major upgrade.
         Safety.Release(files.Data);
         if (isJoining && Agreement.NameOf(files) is { } data)
             AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
@@ -90,7 +92,7 @@ internal sealed class ReplicaContexts(
         return new ReplicaContext(
             name,
             files,
-            Memory(name),
+            StateFileOf(name),
             node => AddressOf(node, Present(row), files.Port),
             configured().Timing.DeadAfter,
             notice
@@ -117,8 +119,8 @@ internal sealed class ReplicaContexts(
         };
     }
 
-    /// <summary>Once, before any copy is opened: hands what earlier releases have kept to <see cref="Safety"/>, and
-    /// tells that what it must not delete.</summary>
+    /// <summary>Hands what earlier releases have kept to <see cref="Safety"/>, and registers the check for data that it
+    /// must not delete. Call once, before any replica is opened.</summary>
     public void ConnectSafety()
     {
         var folder = Path.Combine(spool, DirectoryName);
@@ -145,7 +147,8 @@ internal sealed class ReplicaContexts(
             .Select(row => _found.GetValueOrDefault(row.Cluster))
             .OfType<string>();
 
-    /// <summary>Also of rows that do not list this node: the site may run them here by itself.</summary>
+    /// <summary>The folders of the other databases and replicated directories in cm.cfg. Rows that do not list this
+    /// node count too: the administrator may run them here without drcm.</summary>
     private async Task<string[]> OtherFoldersAsync(ResourceId own, CancellationToken cancellationToken)
     {
         var definition = configured();
@@ -161,8 +164,8 @@ internal sealed class ReplicaContexts(
     private PostgresDefinition Present(PostgresDefinition row) =>
         configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row;
 
-    /// <summary>All copies of a database have the same port, because clients reach each of them through one
-    /// address.</summary>
+    /// <summary>The address of a node's server. All replicas of a database have the same port, because clients reach
+    /// each of them through one address.</summary>
     private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
     {
         foreach (var known in configured().Nodes)
@@ -188,11 +191,12 @@ internal sealed class ReplicaContexts(
         return nodes.Select(n => topology.Definition.Nodes[n]);
     }
 
-    /// <summary>The node may copy all data into a directory without its copy.</summary>
-    /// <exception cref="IOException">The spool refuses.</exception>
+    /// <summary>Deletes the stored state, so that the node may take a base backup although its data have
+    /// vanished.</summary>
+    /// <exception cref="IOException">The spool cannot be written.</exception>
     public void GiveUpReplica(string database) => File.Delete(PathOf(database));
 
-    private ReplicaStateFile Memory(string database) => new(PathOf(database), self);
+    private ReplicaStateFile StateFileOf(string database) => new(PathOf(database), self);
 
     private string PathOf(string database) =>
         Path.Combine(

@@ -5,26 +5,28 @@ using Drcm.StateMachine.Views.Protocol.Joining;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A person's yes to replace another database on this node.</summary>
+/// <summary>An operator's consent to replace an unrelated database in this node's data directory.</summary>
 /// <param name="Data">See <see cref="Agreement.NameOf"/>.</param>
-/// <param name="IsForReinit">It counts only together with the request of <c>drcm postgres reinit</c>.</param>
+/// <param name="IsForReinit">The consent counts only together with the request of <c>drcm postgres reinit</c>.</param>
 internal sealed record Agreed(string Data, string Who, bool IsForReinit = false);
 
-/// <summary>Keeps that yes in the spool. It is for the data that the question has named, and for no others.</summary>
+/// <summary>Stores in the spool an operator's consent to replace an unrelated database. The consent covers only the
+/// data that the operator was asked about.</summary>
 /// <param name="memory">Path of the <see cref="ReplicaStateFile"/>.</param>
 internal sealed class Agreement(string memory, TimeProvider time)
 {
     private const string Reinit = "reinit";
     private const int NameChars = 16;
 
-    /// <summary>The command may have failed after the yes. Nobody remembers it for longer.</summary>
+    /// <summary>How long a consent is valid. The command may have failed after it, and the operator will have forgotten
+    /// it by then.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromDays(1);
 
     private readonly string _path = $"{memory}@agreed";
-    private readonly string _ofJoin = memory + JoinAgreement.Ending;
+    private readonly string _joinPath = memory + JoinAgreement.Ending;
 
-    /// <summary>Names the data in a directory. Clones have the same system identifier, and a cluster can get further
-    /// databases, so the name also depends on the folder and on its databases.</summary>
+    /// <summary>Returns a fingerprint of the data in a directory. Clones have the same system identifier, and a cluster
+    /// can get further databases, so the fingerprint also depends on the folder and on its databases.</summary>
     /// <returns>Null: the directory has no data of users.</returns>
     public static string? NameOf(DatabaseFiles files)
     {
@@ -49,16 +51,16 @@ internal sealed class Agreement(string memory, TimeProvider time)
             Encoding.UTF8.GetBytes($"{agreed.Data}\n{agreed.Who}\n{(agreed.IsForReinit ? Reinit : "")}\n")
         );
 
-    /// <exception cref="IOException">It still counts.</exception>
+    /// <exception cref="IOException">The consent still counts.</exception>
     public void Forget() => File.Delete(_path);
 
-    /// <summary>Whether <c>drcm node join</c> has just asked about that cluster. True at most once, so that its yes is
-    /// for the data that the node finds first.</summary>
-    /// <exception cref="IOException">The spool refuses.</exception>
+    /// <summary>Whether <c>drcm node join</c> has just asked about that cluster. True at most once, so that the consent
+    /// covers only the data that the node finds first.</summary>
+    /// <exception cref="IOException">The spool cannot be written.</exception>
     public bool TakeJoin(string cluster)
     {
-        var isAgreed = FreshText(_ofJoin).TrimEnd('\n') == cluster;
-        File.Delete(_ofJoin);
+        var isAgreed = FreshText(_joinPath).TrimEnd('\n') == cluster;
+        File.Delete(_joinPath);
         return isAgreed;
     }
 

@@ -6,14 +6,14 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Copies all data from the primary into a new directory, then puts it in the place of the old one. The old
-/// data stays until <see cref="RemoveOld"/>.</summary>
+/// <summary>Takes a base backup of the primary into a new directory, then swaps it with the data directory. The former
+/// data stay at least until <see cref="RemoveOld"/>.</summary>
 internal sealed partial class BaseBackup(ReplicaContext context)
 {
-    /// <summary>Begins the ending of a folder that receives data.</summary>
+    /// <summary>Start of the suffix of a folder that receives a base backup.</summary>
     public const string New = "copy-";
 
-    /// <summary>Tells a copy from a backup in PostgreSQL's files and views.</summary>
+    /// <summary>The label that distinguishes drcm's base backups from others in PostgreSQL's files and views.</summary>
     public const string Label = "drcm_copy";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromDays(7);
@@ -22,12 +22,12 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     private readonly LocalSettings _settings = new(context.Files, context.Folders);
 
     /// <summary>Bytes of all databases, and whether the server is no primary yet.</summary>
-    private const string Question = "select sum(pg_database_size(oid))::bigint, pg_is_in_recovery() from pg_database";
+    private const string SizeQuery = "select sum(pg_database_size(oid))::bigint, pg_is_in_recovery() from pg_database";
 
-    /// <summary>WAL that arrives meanwhile.</summary>
+    /// <summary>Room for the WAL that arrives during the base backup.</summary>
     private const long SpareBytes = 1L << 28;
 
-    /// <summary>Copies the data. The server may run meanwhile.</summary>
+    /// <summary>Runs <c>pg_basebackup</c>. The local server may run meanwhile.</summary>
     /// <param name="progress">Receives the copied part: 0 to 1.</param>
     /// <returns>The folders with the new data, and with its WAL if that has a disk of its own.</returns>
     /// <exception cref="DatabaseException">It failed; the old data is unchanged.</exception>
@@ -39,7 +39,7 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     {
         RemoveOld();
         var spaces = await CheckAsync(primary, cancellationToken);
-        // Somebody may have removed it. The new data take its place.
+        // Somebody may have removed the data directory, and the swap needs one.
         _files.Owner.MakeFolder(_files.Data);
         var ending = New + SiblingFolders.Timestamp(context.Time);
         var wal = WalDisk.Of(_files) is { } disk ? context.Folders.Make(disk.Beside(ending)) : null;
@@ -48,7 +48,7 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         [
             .. spaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}")),
         ];
-        // As parts of the new data, they lose their record in the moment in which those take the place of the former.
+        // These folders are recorded as parts of the new data, so the swap also ends drcm's permission to delete them.
         context.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
         string[] words =
         [
@@ -73,7 +73,7 @@ internal sealed partial class BaseBackup(ReplicaContext context)
                 words,
                 Timeout,
                 cancellationToken,
-                text => Hear(text, progress),
+                text => ReportProgress(text, progress),
                 primary.Environment
             );
             return (data, wal);
@@ -91,7 +91,7 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     {
         var ending = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
         var (disk, folder) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
-        // The site's files stay in the former data if they cannot be moved, or are between the WAL.
+        // The administrator's files stay in the former data if they cannot be moved, or are in the WAL folder.
         var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.UserFile : null);
         if (left is not null && former.Fate != DataFate.SetAside)
             former = FormerData.Kept($"they contain {Path.GetFileName(left)}, which is not PostgreSQL's");
@@ -109,14 +109,15 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         KeptData.Keep(context, folder, former, wal is null ? spaces : [wal, .. spaces]);
     }
 
-    /// <summary>Removes former data that are not kept, and what an interrupted copy has left.</summary>
+    /// <summary>Removes former data that are not kept, and what an interrupted base backup has left.</summary>
     public void RemoveOld() => context.Folders.Remove(f => f.Until is null && !LocalSettings.IsNeeded(f));
 
+    /// <summary>Checks that the primary is ready, and that this node has a place and room for its data.</summary>
     /// <returns>The tablespaces of the primary.</returns>
     private async Task<Tablespace[]> CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, _files, cancellationToken);
-        var facts = (await session.AskAsync(Question, cancellationToken))[0];
+        var facts = (await session.AskAsync(SizeQuery, cancellationToken))[0];
         if (facts[1] == "t")
             throw new DatabaseException("the primary is not ready yet");
         var spaces = await Tablespace.OfAsync(session, cancellationToken);
@@ -128,7 +129,8 @@ internal sealed partial class BaseBackup(ReplicaContext context)
 
     private static string Escaped(string path) => path.Replace("=", "\\=", StringComparison.Ordinal);
 
-    /// <summary>A mount would move with the former data, and cover the new ones at the next boot.</summary>
+    /// <summary>Why a mount point prevents the swap of the data directory. A mount would move with the former data, and
+    /// cover the new ones at the next boot.</summary>
     /// <returns>Null: the data directory can be exchanged.</returns>
     public static string? WhyNotExchangeable(DatabaseFiles files) =>
         MountEntry.Within(files.Data).FirstOrDefault() switch
@@ -154,13 +156,13 @@ internal sealed partial class BaseBackup(ReplicaContext context)
                 + $"{DatabaseFindings.Size(bytes + SpareBytes)}; make room there";
     }
 
-    private static void Hear(string text, Action<double> progress)
+    private static void ReportProgress(string text, Action<double> progress)
     {
-        if (Share().Matches(text).LastOrDefault() is { } share)
+        if (ProgressLine().Matches(text).LastOrDefault() is { } share)
             progress(int.Parse(share.Groups["share"].Value, CultureInfo.InvariantCulture) / 100.0);
     }
 
-    /// <summary><c>12345/67890 kB (18%), 0/1 tablespace</c>.</summary>
+    /// <summary>Matches a progress line, such as <c>12345/67890 kB (18%), 0/1 tablespace</c>.</summary>
     [GeneratedRegex(@"kB \((?<share>\d+)%\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
-    private static partial Regex Share();
+    private static partial Regex ProgressLine();
 }

@@ -1,7 +1,7 @@
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a
-/// takeover.</summary>
+/// <summary>Runs removals of former data in the background, one at a time. A removal can take minutes, and the next
+/// order must not wait for it, because that order may be a takeover.</summary>
 internal sealed class DataRemoval
 {
     /// <summary>Completes when the newest removal has ended, also if it has failed.</summary>

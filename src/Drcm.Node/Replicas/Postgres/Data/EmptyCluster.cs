@@ -4,16 +4,17 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A node without data gets an empty cluster, so that it has the files of its distribution. The first copy
-/// replaces its data, and its settings if they are in the data directory.</summary>
-/// <param name="Cluster">As the row of cm.cfg has it.</param>
+/// <summary>An empty PostgreSQL cluster to create on a node without data, so that the node has the files that its
+/// distribution expects. The first base backup replaces the data, and the settings if they are in the data
+/// directory.</summary>
+/// <param name="Cluster">The PostgreSQL cluster, as cm.cfg names it.</param>
 /// <param name="Version">Major version of PostgreSQL.</param>
 /// <param name="Data">Its data directory; empty: Debian chooses one.</param>
 internal sealed record EmptyCluster(string Cluster, int Version, string Data)
 {
     private const string AccountName = "postgres";
 
-    /// <summary>Debian puts the data of its clusters there.</summary>
+    /// <summary>Debian's default folder for the data of its clusters.</summary>
     private const string DebianData = "/var/lib/postgresql/";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
@@ -24,7 +25,7 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     /// <summary>What is missing, for messages.</summary>
     public string Name => Data.Length > 0 ? Data : $"the PostgreSQL cluster {Cluster}";
 
-    /// <summary>Follows <see cref="Name"/>.</summary>
+    /// <summary>The words that follow <see cref="Name"/> in a message.</summary>
     public string State => Data.Length > 0 ? "is empty" : "does not exist";
 
     /// <param name="debian">Settings of the clusters of Debian.</param>

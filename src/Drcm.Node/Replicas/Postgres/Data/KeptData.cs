@@ -7,20 +7,20 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Hands former data of a database to <see cref="DataSafety"/>. They are in folders beside the data directory.
-/// </summary>
+/// <summary>Keeps track of the data that a replacement, rewind or restore leaves in folders beside the data directory.
+/// Hands them to <see cref="DataSafety"/>, which keeps them for some days or until an operator removes them.</summary>
 internal static partial class KeptData
 {
-    /// <summary>WAL of a former primary that the present one lacks.</summary>
+    /// <summary>Marks a folder with WAL of a former primary that the present one lacks.</summary>
     public const string Diverged = "diverged-";
 
-    /// <summary>WAL of a former primary that the archive has refused.</summary>
+    /// <summary>Marks a folder with WAL of a former primary that the archive has refused.</summary>
     public const string Unarchived = "unarchived-";
 
-    /// <summary>A former data directory.</summary>
+    /// <summary>Marks a former data directory.</summary>
     public const string Replaced = "replaced-";
 
-    /// <summary>Ends the name of the record of <see cref="OwnFolders"/>.</summary>
+    /// <summary>Suffix of the file in which <see cref="OwnFolders"/> keeps its record.</summary>
     public const string OwnRecord = "@folders";
 
     /// <summary>Records a former data directory, and says in the node's log what becomes of it.</summary>
@@ -56,8 +56,8 @@ internal static partial class KeptData
         return folder;
     }
 
-    /// <summary>Restored data that nobody has used or discarded. The repository may no longer have their backup.
-    /// </summary>
+    /// <summary>Sets aside restored data that nobody has used or discarded in time. They are not deleted, because the
+    /// repository may no longer have their backup.</summary>
     /// <exception cref="IOException">Not recorded; it may be repeated.</exception>
     public static void SetAsideOverdue(ReplicaContext context, DateTimeOffset now)
     {
@@ -70,8 +70,9 @@ internal static partial class KeptData
         }
     }
 
-    /// <summary>Earlier releases deleted all former data after 7 days, and did not record why they had replaced them.
-    /// Nothing shows that their commits are elsewhere, so they lose their timer.</summary>
+    /// <summary>Hands the former data that an earlier release has recorded to <see cref="DataSafety"/>. Earlier
+    /// releases deleted all former data after 7 days, and did not record why they had replaced them. Nothing shows that
+    /// their commits are elsewhere, so they lose their timer.</summary>
     /// <param name="record">Path of the record of <see cref="OwnFolders"/>, which nobody uses meanwhile.</param>
     /// <exception cref="IOException">Not all are moved; it may be repeated.</exception>
     public static void Migrate(DataSafety safety, string record, DateTimeOffset now)
@@ -79,7 +80,7 @@ internal static partial class KeptData
         const string reason = "an earlier release of drcm has kept them, and has not checked what they contain";
         var database = Uri.UnescapeDataString(Path.GetFileName(record)[..^OwnRecord.Length]);
         var subject = new ResourceId(ResourceKind.Postgres, database).ToString();
-        var lines = OwnFolders.Read(record).ToLookup(f => f.Until is not null && OfFormerData().IsMatch(f.Path));
+        var lines = OwnFolders.Read(record).ToLookup(f => f.Until is not null && FormerDataSuffix().IsMatch(f.Path));
         if (!lines[true].Any())
             return;
         foreach (var folder in lines[true])
@@ -106,12 +107,12 @@ internal static partial class KeptData
             []
         );
 
-    /// <summary>A power cut between an exchange and its record leaves a data directory that nothing would report.
-    /// </summary>
+    /// <summary>Sets aside the data directories that a power cut between a swap and its record has left. Nothing else
+    /// would report them.</summary>
     /// <exception cref="IOException">Not all are recorded.</exception>
     public static void SetAsideUnrecorded(ReplicaContext context)
     {
-        foreach (var folder in Unrecorded(context).Where(f => OfExchange().IsMatch(f)))
+        foreach (var folder in Unrecorded(context).Where(f => ExchangeSuffix().IsMatch(f)))
         {
             if (
                 File.Exists(Path.Combine(folder, "PG_VERSION"))
@@ -134,7 +135,7 @@ internal static partial class KeptData
         if (Postmaster.Processes(path).Any())
             return $"PostgreSQL runs on {path}; stop it";
         // The node may not have found its copy yet.
-        if (OfFormerData().Match(item.Path) is { Success: true } ending)
+        if (FormerDataSuffix().Match(item.Path) is { Success: true } ending)
             live = live.Append(item.Path[..ending.Index]);
         var real = $"{FileFacts.RealPath(path)}/";
         return
@@ -171,12 +172,12 @@ internal static partial class KeptData
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]
-    private static partial Regex OfFormerData();
+    private static partial Regex FormerDataSuffix();
 
     [GeneratedRegex(
         @"\.(replaced|copy)-\d{8}-\d{6}(-\d+)?(\.away)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]
-    private static partial Regex OfExchange();
+    private static partial Regex ExchangeSuffix();
 }

@@ -2,11 +2,11 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Gives the tablespaces of replaced data folders of their own. Only those may be deleted later: the former
-/// location may have other files, or get another tablespace.</summary>
+/// <summary>Moves each tablespace of a replaced data directory into a folder of its own. Only such a folder may be
+/// deleted later: the former location may have other files, or get another tablespace.</summary>
 internal static class KeptTablespaces
 {
-    /// <param name="former">The replaced data directory. Its links follow, so that it still starts.</param>
+    /// <param name="former">The replaced data directory. Its links are updated, so that it still starts.</param>
     /// <param name="left">Receives the location of each tablespace that stays where it is, with the reason.</param>
     /// <returns>The new folders.</returns>
     public static string[] SetAside(DatabaseFiles files, string former, string ending, Action<string> left)

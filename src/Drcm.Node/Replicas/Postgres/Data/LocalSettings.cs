@@ -3,9 +3,9 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The administrator's files in the data directory: settings, certificates, logs, and all else that is not
-/// PostgreSQL's. <c>pg_rewind</c> and <c>pg_basebackup</c> replace them by those of the other node. On Debian, most are
-/// elsewhere.</summary>
+/// <summary>Saves and restores the administrator's files in the data directory: settings, certificates, logs, and all
+/// else that is not PostgreSQL's. <c>pg_rewind</c> and <c>pg_basebackup</c> would replace them with those of the other
+/// node. On Debian, most are elsewhere.</summary>
 internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 {
     private const string Ending = "drcm-settings";
@@ -15,25 +15,27 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     /// <summary>A replacement of the data has begun and not ended.</summary>
     public bool AreSaved => Directory.Exists(SavedIn(Folder)) || IsInterruptedAtFormat3;
 
-    /// <summary>The administrator may have moved the data after an interrupted replacement.</summary>
+    /// <summary>The folder for the saved files: the recorded one, if there is one. The administrator may have moved the
+    /// data after an interrupted replacement.</summary>
     private string Folder => folders.All.FirstOrDefault(IsNeeded)?.Path ?? SiblingFolders.Of(files, Ending);
 
-    private string OfFormat3 => SiblingFolders.Of(files, "settings");
+    private string Format3Folder => SiblingFolders.Of(files, "settings");
 
-    /// <summary>Format 3 saved them as root, in a folder of the owner. An administrator's folder of that name looks
-    /// different.</summary>
+    /// <summary>Whether a release of format 3 has left saved files. It saved them as root, in a folder of the data's
+    /// owner, which distinguishes that folder from an administrator's of the same name.</summary>
     private bool IsInterruptedAtFormat3 =>
-        FileFacts.Of(OfFormat3, followsLink: false)?.User == files.Owner.User
+        FileFacts.Of(Format3Folder, followsLink: false)?.User == files.Owner.User
         && BestEffort.Read(
             () =>
-                FileFacts.Of(Path.Combine(OfFormat3, "postgresql.auto.conf"))?.User == 0
-                && Directory.GetDirectories(OfFormat3).Length == 0,
+                FileFacts.Of(Path.Combine(Format3Folder, "postgresql.auto.conf"))?.User == 0
+                && Directory.GetDirectories(Format3Folder).Length == 0,
             false
         );
 
-    /// <summary>Puts them into a folder beside the data. Small ones are copied, so that data which are kept can be
-    /// started. Files of an interrupted replacement stay there.</summary>
-    /// <returns>Paths of those that can neither be moved nor copied, such as a folder of another account.</returns>
+    /// <summary>Puts the administrator's files into a folder beside the data. Small ones are copied, so that data which
+    /// are kept can be started. Files of an interrupted replacement stay there.</summary>
+    /// <returns>Paths of the entries that can neither be moved nor copied, such as a folder of another
+    /// account.</returns>
     /// <exception cref="IOException">Not all are stored.</exception>
     public string[] Save()
     {
@@ -55,13 +57,13 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
                 SiblingFolders.Move(target, saved);
             return [.. entries[false].Where(e => !TrySave(e, folder)).Select(e => e.FullName)];
         });
-        var aside = $"{OfFormat3}-{SiblingFolders.Timestamp(files.Time)}";
+        var aside = $"{Format3Folder}-{SiblingFolders.Timestamp(files.Time)}";
         if (IsInterruptedAtFormat3)
-            SiblingFolders.MoveOwned(files.Owner, OfFormat3, SiblingFolders.Unused(aside));
+            SiblingFolders.MoveOwned(files.Owner, Format3Folder, SiblingFolders.Unused(aside));
         return left;
     }
 
-    /// <summary>Puts them back, if they are not yet.</summary>
+    /// <summary>Puts the saved files back into the data directory, if there are any.</summary>
     /// <exception cref="IOException">Not all are back.</exception>
     public void Restore()
     {
@@ -107,7 +109,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             );
     }
 
-    /// <param name="work">Has the copy until it is complete.</param>
+    /// <param name="work">The folder that holds the duplicate until it is complete.</param>
     private static void Copy(FileSystemInfo entry, string to, string work)
     {
         var part = NewIn(work);

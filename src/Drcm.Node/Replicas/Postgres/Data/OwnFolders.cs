@@ -5,9 +5,11 @@ using Drcm.Node.Resources.Mounts;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The folders in which drcm works beside a database. It deletes only those that it has recorded in the spool,
-/// by path and inode. A site's data are never among them: see <see cref="KeptData"/>. Thread-safe.</summary>
-/// <param name="record">A line for each folder: inode, birth, end, and path; then the same for its parts.</param>
+/// <summary>Creates, records and deletes drcm's working folders beside a database. Deletes only those that are recorded
+/// in the spool, by path and inode. Data that must be kept are never among them: see <see cref="KeptData"/>.
+/// Thread-safe.</summary>
+/// <param name="record">Path of a file with a line for each folder: inode, birth, end, and path; then the same for its
+/// parts.</param>
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {
@@ -34,7 +36,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     public static void Write(string record, IEnumerable<OwnFolder> all) =>
         DurableFile.Replace(record, Encoding.UTF8.GetBytes(string.Concat(all.Select(f => $"{f.Line}\n"))));
 
-    /// <summary>The folder is no longer drcm's to delete.</summary>
+    /// <summary>Removes the folder from the record, so that this class never deletes it.</summary>
     /// <exception cref="IOException">It is still recorded.</exception>
     public void Release(string path)
     {
@@ -86,7 +88,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
         }
     }
 
-    /// <summary>A disk is mounted in it, somebody has started a server on it, or the present data need it.</summary>
+    /// <summary>Whether a disk is mounted in the folder, somebody has started a server on it, or the present data need
+    /// it.</summary>
     private bool IsInUse(OwnFolder folder)
     {
         var real = FileFacts.RealPath(folder.Path);
@@ -109,11 +112,12 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
                     File.Delete(entry.FullName);
             }
         });
-        // What is above may belong to root.
+        // The parent folder may belong to root.
         owner.WithOwned(path, Directory.Delete);
     }
 }
 
+/// <summary>A recorded folder. Inode and birth time distinguish it from a later folder with the same path.</summary>
 /// <param name="Until">When it is set aside; null: it is deleted when the work has ended.</param>
 internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
 {
@@ -123,7 +127,7 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     public bool IsThere =>
         FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
-    /// <summary>False: drcm only worked in it.</summary>
+    /// <summary>Whether the folder has data of a database; false: it is only a working folder.</summary>
     public bool HasFormerData =>
         Until is not null
         || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
@@ -144,11 +148,11 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     public static OwnFolder? Parse(string line)
     {
         const int fields = 4;
-        OwnFolder?[] all = [.. line.Split(' ').Chunk(fields).Select(One)];
+        OwnFolder?[] all = [.. line.Split(' ').Chunk(fields).Select(ParseFields)];
         return all.Contains(null) ? null : all[0]! with { Parts = [.. all.Skip(1).OfType<OwnFolder>()] };
     }
 
-    private static OwnFolder? One(string[] fields) =>
+    private static OwnFolder? ParseFields(string[] fields) =>
         fields is [var inode, var birth, var until, var path]
         && ulong.TryParse(inode, out var number)
         && long.TryParse(birth, out var born)

@@ -7,9 +7,10 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>One database on this node, as the configuration has it.</summary>
+/// <summary>What the code for one PostgreSQL database needs on this node: its files, its stored state, its
+/// configuration, and callbacks into the daemon.</summary>
 /// <param name="Database">Its nickname.</param>
-/// <param name="Addresses">Where each node offers its copy.</param>
+/// <param name="Addresses">Gives the address of each node's server.</param>
 /// <param name="LostAfter">Time without WAL from the primary after which a replica counts as lost (D).</param>
 /// <param name="Notice">Receives what an administrator should know.</param>
 internal sealed record ReplicaContext(
@@ -25,13 +26,14 @@ internal sealed record ReplicaContext(
 
     public TimeProvider Time => Files.Time;
 
-    /// <summary>As the row of cm.cfg has it.</summary>
+    /// <summary>The PostgreSQL cluster, as cm.cfg names it.</summary>
     public string Cluster { get; init; } = "";
 
     /// <summary>Names the database for <see cref="Safety"/>.</summary>
     public string Subject => new ResourceId(ResourceKind.Postgres, Database).ToString();
 
-    /// <summary>That of the daemon. Without a daemon, its record is beside the memory of the copy.</summary>
+    /// <summary>The daemon's keeper of former data. Without a daemon, its record is beside the replica's state
+    /// file.</summary>
     public DataSafety Safety
     {
         get => LazyInitializer.EnsureInitialized(ref field, () => new(Path.GetDirectoryName(Memory.Path)!));
@@ -45,7 +47,7 @@ internal sealed record ReplicaContext(
 
     public OwnFolders Folders =>
         LazyInitializer.EnsureInitialized(ref field, () =>
-            new(Memory.Path + KeptData.OwnRecord, Files.Owner, Tell)
+            new(Memory.Path + KeptData.OwnRecord, Files.Owner, ReportDeletion)
             {
                 Linked = () =>
                     TablespaceLink
@@ -64,10 +66,10 @@ internal sealed record ReplicaContext(
     /// <summary>The lines that cm.cfg has for the server now.</summary>
     public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
 
-    /// <summary>Null: nothing runs around a planned move.</summary>
+    /// <summary>The commands that run before and after a switchover; null: none.</summary>
     public MoveCommands? Moves { get; init; }
 
-    /// <summary>What cm.cfg demands now, without the name of a host; null: nothing.</summary>
+    /// <summary>The TLS that cm.cfg demands now, without the name of a host; null: none.</summary>
     public Func<TlsDemand?> Tls { get; init; } = () => null;
 
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
@@ -75,7 +77,7 @@ internal sealed record ReplicaContext(
     /// <summary>No other node is listed for the database.</summary>
     public Func<bool> IsOnlyCopy { get; init; } = () => true;
 
-    /// <summary>See <see cref="DistributionUnit.Of(string)"/>.</summary>
+    /// <summary>The distribution's systemd unit. See <see cref="DistributionUnit.Of(string)"/>.</summary>
     public string? Unit { get; init; }
 
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>
@@ -87,7 +89,7 @@ internal sealed record ReplicaContext(
     /// <summary>Whether the log has a node as down, or no longer has it.</summary>
     public Func<NodeId, bool> IsDown { get; init; } = _ => false;
 
-    /// <summary>What the nodes report about their copies.</summary>
+    /// <summary>What the nodes report about their replicas.</summary>
     public Func<Task<ReplicaReport[]>> ReplicaReports { get; init; } = () => Task.FromResult<ReplicaReport[]>([]);
 
     /// <summary>The log has withdrawn the database, or would do so if this node gave up
@@ -112,10 +114,10 @@ internal sealed record ReplicaContext(
     /// slots.</summary>
     public Func<bool> HasSlots { get; init; } = () => false;
 
-    /// <summary>The copy has to reconnect, through a slot.</summary>
+    /// <summary>The replica has to reconnect, through a slot.</summary>
     public bool LacksSlot => HasSlots() && !ReplicaName.HasSlot(Memory.Stored.Name);
 
-    private void Tell(OwnFolder folder)
+    private void ReportDeletion(OwnFolder folder)
     {
         Notice($"{Database}: deleted {folder.Path}");
         Deleted(folder.Path);

@@ -4,44 +4,47 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>What a node must not forget about its copy.</summary>
-/// <param name="Name">Its name, which no other copy ever had.</param>
-/// <param name="Used">The newest promotion that it has used (rule 1).</param>
+/// <summary>The state of this node's replica that must survive a restart.</summary>
+/// <param name="Name">The name of its copy of the data, which no other copy ever had.</param>
+/// <param name="Used">The newest promotion that it has used. Each allows one start as a primary (rule 1).</param>
 /// <param name="Loss">Key of the newest <see cref="DatabaseState.Loss"/> that its data follow; empty: none.</param>
-/// <param name="Known">End of a record that it had on its disk. Without this WAL, it is another copy (rule 7).</param>
+/// <param name="Known">End of a WAL record that it had on its disk. Without this WAL, it is another copy (rule
+/// 7).</param>
 internal sealed record StoredReplica(string Name, LogIndex Used, WalEnd Known, string Loss = "")
 {
-    /// <summary>In the place of <see cref="Loss"/>.</summary>
+    /// <summary>The value of <see cref="Loss"/> for a stray copy.</summary>
     public const string Stray = "stray";
 
     /// <summary>drcm has asked the server to become a primary, and has not put <c>standby.signal</c> back
     /// since.</summary>
     public bool IsPromoting { get; init; }
 
-    /// <summary>Somebody has run the data as a primary, so rows that only this copy has may have been
+    /// <summary>Somebody has run the data as a primary, so commits that only this copy has may have been
     /// acknowledged.</summary>
     public bool HasRunByHand { get; init; }
 
-    /// <summary>The data belong to the history that counts since rows were given up.</summary>
+    /// <summary>Whether the data belong to the history that counts since that loss of commits was accepted.</summary>
     public bool Follows(Promotion? loss) => Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
 
-    /// <summary>The data have a history of their own (rule 9).</summary>
+    /// <summary>The data have a history that no promotion in the log explains (rule 9).</summary>
     public bool IsStray => Loss == Stray;
 
-    /// <summary>After a pair has continued apart, one log index can stand for two promotions.</summary>
+    /// <summary>Identifies an accepted loss by log index and copy. After a split brain of two nodes, one log index can
+    /// stand for two promotions.</summary>
     public static string KeyOf(Promotion loss) => $"{loss.At.Value}:{loss.Copy}";
 }
 
-/// <summary>Keeps it in a file of the spool, flushed before it counts.</summary>
-/// <param name="node">The names of its copies begin with it.</param>
+/// <summary>Keeps the <see cref="StoredReplica"/> in a file of the spool. Each change is flushed before it
+/// counts.</summary>
+/// <param name="node">This node. The names of its copies begin with its name.</param>
 internal sealed class ReplicaStateFile(string path, NodeId node)
 {
     private const string Promoting = "promoting";
     private const string ByHand = "by-hand";
 
     private readonly Lock _lock = new();
-    private readonly ReservedFile _stored = new(path);
-    private StoredReplica? _memory;
+    private readonly ReservedFile _file = new(path);
+    private StoredReplica? _state;
 
     public string Path => path;
 
@@ -52,12 +55,12 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
         get
         {
             lock (_lock)
-                return _memory ??= File.Exists(path) ? Parse(File.ReadAllText(path)) : Store(NewCopy());
+                return _state ??= File.Exists(path) ? Parse(File.ReadAllText(path)) : Store(NewCopy());
         }
     }
 
-    /// <summary>Why the node does not copy all data into a directory without its copy; null: it may. The disk may just
-    /// not be mounted, and then a copy would fill another one.</summary>
+    /// <summary>Why the node takes no base backup into a directory from which its data have vanished; null: it may. The
+    /// disk may just not be mounted, and then the base backup would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) =>
         File.Exists(path) && Stored.Known != default
@@ -65,96 +68,96 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
                 + $"or remove {path} for a new copy"
             : null;
 
-    /// <summary>Stores that the copy has used the promotion.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Use(LogIndex promotion) => Change(memory => memory with { Used = promotion, IsPromoting = true });
+    /// <summary>Stores that the replica has used the promotion.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void Use(LogIndex promotion) => Change(state => state with { Used = promotion, IsPromoting = true });
 
-    /// <summary>The server would start as a replica again.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void EndPromotion() => Change(memory => memory with { IsPromoting = false });
+    /// <summary>Stores that the server would start as a replica again.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void EndPromotion() => Change(state => state with { IsPromoting = false });
 
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void SetRunByHand(bool hasRun) => Change(memory => memory with { HasRunByHand = hasRun });
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void SetRunByHand(bool hasRun) => Change(state => state with { HasRunByHand = hasRun });
 
-    /// <summary>Stores the end of a record that this copy has on its disk.</summary>
-    /// <param name="copy">Name of the copy then.</param>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Stores the end of a WAL record that this copy has on its disk.</summary>
+    /// <param name="copy">Name of the copy when the position was read.</param>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void Know(string copy, WalEnd end) =>
-        Change(memory => memory.Name == copy && end > memory.Known ? memory with { Known = end } : memory);
+        Change(state => state.Name == copy && end > state.Known ? state with { Known = end } : state);
 
-    /// <summary>The copy has been rewound on purpose.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Forget() => Change(memory => memory with { Known = default });
+    /// <summary>Forgets the known WAL position, after drcm has rewound the copy.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void Forget() => Change(state => state with { Known = default });
 
-    /// <summary>The data will be that of another copy: from a base backup.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Replace() => Change(memory => NewCopy() with { Loss = memory.Loss });
+    /// <summary>Gives the copy a new name, before a base backup replaces its data.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void Replace() => Change(state => NewCopy() with { Loss = state.Loss });
 
     /// <summary>A name that no copy has had.</summary>
     public string NewName() => NewCopy().Name;
 
-    /// <summary>The data are restored ones, which the log knows by this name.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Takes the name by which the log knows restored data.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void Take(string name) => Change(_ => new StoredReplica(name, LogIndex.None, default));
 
-    /// <summary>The data have left the history of the log.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Gives the copy a new name, and stores that its data have left the history of the log.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void MarkStray() => Change(_ => NewCopy() with { Loss = StoredReplica.Stray });
 
-    /// <summary>The database begins again, with whatever data there are.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Resets the state for a database that begins again, with whatever data there are.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void BeginAnew() =>
-        Change(memory =>
-            memory == new StoredReplica(memory.Name, LogIndex.None, default) && ReplicaName.IsPlain(memory.Name)
-                ? memory
+        Change(state =>
+            state == new StoredReplica(state.Name, LogIndex.None, default) && ReplicaName.IsPlain(state.Name)
+                ? state
                 : NewCopy()
         );
 
-    /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a replica that never
-    /// connects.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Renames the copy if its name has special characters. PostgreSQL changes those, and then commits wait
+    /// for a replica that never connects.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void TakePlainName() =>
-        Change(memory => ReplicaName.IsPlain(memory.Name) ? memory : memory with { Name = NewCopy().Name });
+        Change(state => ReplicaName.IsPlain(state.Name) ? state : state with { Name = NewCopy().Name });
 
-    /// <summary>Somebody has restored a backup, from any time.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Resets the state, with a new name, after somebody has restored a backup of unknown age.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void ReplaceRestored() => Change(_ => NewCopy());
 
-    /// <summary>The data belong to the history since that loss.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Stores that the data belong to the history since that loss.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void Follow(Promotion? loss) =>
-        Change(memory =>
-            loss is not null ? memory with { Loss = StoredReplica.KeyOf(loss) }
-            : memory.IsStray ? memory with { Loss = "" }
-            : memory
+        Change(state =>
+            loss is not null ? state with { Loss = StoredReplica.KeyOf(loss) }
+            : state.IsStray ? state with { Loss = "" }
+            : state
         );
 
-    /// <summary>From now on, the copy receives through a slot of its own, and has another name.</summary>
-    /// <exception cref="IOException">Not stored: the former memory counts.</exception>
+    /// <summary>Adds the suffix to the name which shows that the replica streams through a replication slot.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void TakeSlot() =>
-        Change(memory =>
-            ReplicaName.HasSlot(memory.Name) ? memory : memory with { Name = memory.Name + ReplicaName.WithSlot }
+        Change(state =>
+            ReplicaName.HasSlot(state.Name) ? state : state with { Name = state.Name + ReplicaName.WithSlot }
         );
 
     private void Change(Func<StoredReplica, StoredReplica> change)
     {
         lock (_lock)
         {
-            var memory = change(Stored);
-            if (memory != _memory)
-                Store(memory);
+            var state = change(Stored);
+            if (state != _state)
+                Store(state);
         }
     }
 
-    private StoredReplica Store(StoredReplica memory)
+    private StoredReplica Store(StoredReplica state)
     {
-        var marks = (memory.IsPromoting ? $" {Promoting}" : "") + (memory.HasRunByHand ? $" {ByHand}" : "");
+        var marks = (state.IsPromoting ? $" {Promoting}" : "") + (state.HasRunByHand ? $" {ByHand}" : "");
         var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Name} {memory.Used.Value} {memory.Known.Timeline} {memory.Known.Position} {memory.Loss}{marks}\n"
+            $"{state.Name} {state.Used.Value} {state.Known.Timeline} {state.Known.Position} {state.Loss}{marks}\n"
         );
-        _stored.Replace(Encoding.UTF8.GetBytes(text));
-        return _memory = memory;
+        _file.Replace(Encoding.UTF8.GetBytes(text));
+        return _state = state;
     }
 
     private StoredReplica NewCopy()

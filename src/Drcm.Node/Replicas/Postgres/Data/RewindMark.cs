@@ -4,8 +4,9 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A file beside the data, from the end of <c>pg_rewind</c> until the server accepts a session. Until then the
-/// copy needs WAL from the primary of that promotion, and cannot say how much it has.</summary>
+/// <summary>A marker file beside the data directory, which names the promotion that the copy was rewound for. It exists
+/// from the end of <c>pg_rewind</c> until the server accepts a session. Until then the replica needs WAL from the
+/// primary of that promotion, and cannot report how much it has.</summary>
 internal sealed class RewindMark(DatabaseFiles files)
 {
     private readonly string _path = SiblingFolders.Of(files, "rewound");
@@ -17,7 +18,7 @@ internal sealed class RewindMark(DatabaseFiles files)
     /// <exception cref="IOException">Not stored.</exception>
     public void Set(LogIndex promotion) => DurableFile.Replace(_path, Encoding.UTF8.GetBytes(TextOf(promotion)));
 
-    /// <exception cref="IOException">It may still be there.</exception>
+    /// <exception cref="IOException">The file may still be there.</exception>
     public void Remove()
     {
         if (!IsSet)

@@ -3,13 +3,14 @@ using Drcm.Node.Host.Files;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Which lines of cm.cfg the server of a copy gets. Kept in a file of the spool, because a base backup and a
-/// rewind bring the files of another node. Changed only by the task that carries out the orders.</summary>
+/// <summary>Tracks which PostgreSQL settings and access lines of cm.cfg this node's server gets. They are kept in a
+/// file of the spool, because a base backup and a rewind bring the files of another node. Changed only by the task that
+/// carries out the orders.</summary>
 internal sealed class SettingsFile(string path)
 {
     private KeptSettings? _kept;
 
-    /// <exception cref="IOException">The file cannot be read; or not stored, and the former memory counts.</exception>
+    /// <exception cref="IOException">The file cannot be read; or not stored, and the former state counts.</exception>
     public KeptSettings Kept
     {
         get => _kept ??= KeptSettings.Parse(File.Exists(path) ? File.ReadAllText(path).Split('\n') : []);
@@ -38,7 +39,7 @@ internal sealed class SettingsFile(string path)
     /// <summary>The newest lines that have failed; null: none.</summary>
     public RefusedSettings? Refused { get; set; }
 
-    /// <summary>The database has left this node, or begins again.</summary>
+    /// <summary>Forgets the stored lines, when the database has left this node or begins again.</summary>
     /// <exception cref="IOException">The file is not removed.</exception>
     public void Forget()
     {
@@ -47,6 +48,7 @@ internal sealed class SettingsFile(string path)
     }
 }
 
+/// <summary>The stored versions of the lines of cm.cfg. A failed start falls back to the older ones.</summary>
 /// <param name="Accepted">The lines that have passed their trial.</param>
 /// <param name="Loaded">The same without the values that wait for a restart.</param>
 /// <param name="Started">The lines with which the server has last started, and then accepted a session. A reload
@@ -69,6 +71,7 @@ internal sealed record KeptSettings(SharedSettings Accepted, SharedSettings Load
         );
 }
 
+/// <summary>Lines of cm.cfg that have failed on this server.</summary>
 /// <param name="Why">PostgreSQL's reason.</param>
 /// <param name="RetryAt">When they are tried again; null: only on request, because their trial disturbs the
 /// server.</param>

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The lines that cm.cfg has for all servers of one database, now or at an earlier time.</summary>
+/// <summary>The PostgreSQL settings and access lines that cm.cfg has for all servers of one database, now or at an
+/// earlier time.</summary>
 /// <param name="Settings">Each is <c>name = value</c>, as in cm.cfg.</param>
 /// <param name="Access">Lines of <c>pg_hba.conf</c>.</param>
 internal sealed record SharedSettings(ImmutableArray<string> Settings, ImmutableArray<string> Access)
@@ -12,14 +13,15 @@ internal sealed record SharedSettings(ImmutableArray<string> Settings, Immutable
     /// <summary>A setting of drcm's own, by which a session shows the <see cref="Digest"/> of its server.</summary>
     public const string DigestName = "drcm.settings";
 
-    /// <summary>Another one, with the number of lines in <see cref="Access"/>.</summary>
+    /// <summary>A setting of drcm's own, with the number of lines in <see cref="Access"/>.</summary>
     public const string AccessCountName = "drcm.access_lines";
 
     private const int DigestBytes = 6;
 
     public static SharedSettings None { get; } = new([], []);
 
-    /// <summary>Empty for <see cref="None"/>, as PostgreSQL shows a setting that has left its files.</summary>
+    /// <summary>A short hash of all lines. Empty for <see cref="None"/>, as PostgreSQL shows a setting that has left
+    /// its files.</summary>
     public string Digest =>
         Settings.IsEmpty && Access.IsEmpty
             ? ""
@@ -42,7 +44,8 @@ internal sealed record SharedSettings(ImmutableArray<string> Settings, Immutable
                 ]
         );
 
-    /// <param name="implied">Settings that options of the database need. A row with the same name counts.</param>
+    /// <param name="implied">Settings that options of the database need. A row with the same name overrides
+    /// them.</param>
     public static SharedSettings Of(ClusterDefinition definition, string database, ImmutableArray<string> implied) =>
         new(
             [
@@ -54,7 +57,7 @@ internal sealed record SharedSettings(ImmutableArray<string> Settings, Immutable
             PostgresSections.Access.LinesOf(definition, database)
         );
 
-    /// <summary>These lines, but for some names those of <paramref name="other"/>.</summary>
+    /// <summary>Returns these lines, with the named settings taken from <paramref name="other"/>.</summary>
     public SharedSettings With(SharedSettings other, IReadOnlyCollection<string> names) =>
         this with
         {

@@ -6,21 +6,22 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Folders beside the data directory, with its name and an ending.</summary>
+/// <summary>Names, renames and swaps the folders beside the data directory, which have its name plus a
+/// suffix.</summary>
 internal static partial class SiblingFolders
 {
     private const int CurrentDirectory = -100;
     private const uint Exchange = 2;
 
-    /// <summary>Overlay file systems cannot rename directories of a lower layer, and some others cannot exchange
-    /// two.</summary>
+    /// <summary>The errors EXDEV, EINVAL and ENOSYS, after which a swap falls back to three moves. Overlay file systems
+    /// cannot rename directories of a lower layer, and some others cannot exchange two.</summary>
     private static readonly int[] NotExchanged = [18, 22, 38];
 
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromHours(24);
 
     public static string Of(DatabaseFiles files, string ending) => $"{files.Data}.{ending}";
 
-    /// <summary>For the names of new folders.</summary>
+    /// <summary>The present time in UTC, for the names of new folders.</summary>
     public static string Timestamp(TimeProvider time) =>
         time.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
 
@@ -86,7 +87,8 @@ internal static partial class SiblingFolders
         MoveOwned(owner, away, other);
     }
 
-    /// <summary>Copies the files if they cannot be renamed. <c>mv</c> works in folders that stay open.</summary>
+    /// <summary>Moves a folder with <c>mv</c>, which copies the files if they cannot be renamed. It reaches both parent
+    /// folders through open descriptors.</summary>
     private static async Task MoveAsync(Account owner, string from, string to)
     {
         Descriptor? source = null,

@@ -2,10 +2,10 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Whether anybody has stored something in a data directory. Works without a server.</summary>
+/// <summary>Finds out whether anybody has stored something in a data directory. Works without a server.</summary>
 internal static class StoredData
 {
-    /// <summary>PostgreSQL gives greater numbers to what users create.</summary>
+    /// <summary>The lowest OID that PostgreSQL gives to objects that users create.</summary>
     public const long FirstUserNumber = 16384;
 
     /// <summary>Whether the directory contains more than the empty databases of a new cluster.</summary>
@@ -17,7 +17,7 @@ internal static class StoredData
             true
         );
 
-    /// <summary>The numbers of the databases that users have created or filled.</summary>
+    /// <summary>The OIDs of the databases that users have created or filled.</summary>
     /// <exception cref="IOException">The directory cannot be read.</exception>
     public static IEnumerable<string> UsedDatabases(DatabaseFiles files) =>
         new DirectoryInfo(Path.Combine(files.Data, "base"))
@@ -25,7 +25,7 @@ internal static class StoredData
             .Where(d => IsOfUser(d) || d.EnumerateFiles().Any(IsOfUser))
             .Select(d => d.Name);
 
-    /// <summary>Names of files may continue after the number: <c>16384_vm</c>.</summary>
+    /// <summary>Whether the entry is named after a user's OID. A suffix may follow: <c>16384_vm</c>.</summary>
     private static bool IsOfUser(FileSystemInfo entry) =>
         long.TryParse(entry.Name.Split('_', '.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number >= FirstUserNumber;

@@ -12,13 +12,13 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
 {
     private const string MountsAtBoot = "/etc/fstab";
 
-    /// <summary>A tablespace without a link is copied with the data directory.</summary>
+    /// <summary>Lists the linked tablespaces. A tablespace without a link is copied with the data directory.</summary>
     private const string Question = """
         select oid::text, pg_tablespace_location(oid), pg_tablespace_size(oid) from pg_tablespace
         where oid >= 16384 and not starts_with(pg_tablespace_location(oid), 'pg_tblspc/') order by oid
         """;
 
-    /// <summary>Gets the folder of a new copy.</summary>
+    /// <summary>The administrator's folder, in which a base backup gets its subfolder.</summary>
     internal string Place => TablespaceLink.PlaceOf(Path.TrimEndingDirectorySeparator(Location));
 
     /// <exception cref="DatabaseException">The server does not answer. Or it lacks a tablespace, which a base backup
@@ -32,7 +32,7 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
             ),
         ];
 
-    /// <summary>Why this node cannot take a copy of all of them, with the remedy; null: it can.</summary>
+    /// <summary>Why this node cannot take a copy of all tablespaces, with the remedy; null: it can.</summary>
     /// <param name="files">Null: the node has no PostgreSQL cluster yet.</param>
     /// <param name="bytes">Size of all databases, with their tablespaces.</param>
     public static string? WhyNotCopied(IReadOnlyCollection<Tablespace> all, DatabaseFiles? files, long bytes)
@@ -48,7 +48,8 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
             .FirstOrDefault(full => full is not null);
     }
 
-    /// <summary>drcm never makes the folder: without its disk, the copy would fill the one below.</summary>
+    /// <summary>Checks the tablespace's folder on this node. drcm never creates it: if its disk is not mounted, a base
+    /// backup would fill the parent file system.</summary>
     /// <param name="table">The file that lists the disks of the host.</param>
     /// <returns>Why no copy may be put there, with the remedy; null: it may.</returns>
     public string? WhyNoPlace(DatabaseFiles? files, string table = MountsAtBoot)
@@ -67,8 +68,8 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
             : null;
     }
 
-    /// <summary><c>pg_rewind</c> gives a tablespace that the copy lacks the location that it has on the primary.
-    /// </summary>
+    /// <summary>Whether the copy has this tablespace, or an empty folder for it. <c>pg_rewind</c> gives a tablespace
+    /// that the copy lacks the location that it has on the primary.</summary>
     public bool AllowsRewind(DatabaseFiles files) =>
         Path.Exists(Path.Combine(files.Data, "pg_tblspc", Number))
         || (

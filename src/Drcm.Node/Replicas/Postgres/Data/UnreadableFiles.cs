@@ -3,11 +3,12 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Entries of a primary's data directory that PostgreSQL may not read, such as root's backup of a file. A base
-/// backup and a rewind from that primary fail at them.</summary>
+/// <summary>Finds the entries of a primary's data directory that PostgreSQL may not read, such as root's backup of a
+/// file. A base backup and a rewind from that primary fail at them.</summary>
 internal static class UnreadableFiles
 {
-    /// <summary>A look is made every few seconds, and a status has little room.</summary>
+    /// <summary>Limits of the search, which runs every few seconds, and of its result, which must fit the
+    /// status.</summary>
     private const int EntriesMax = 1000,
         ShownMax = 1;
 
@@ -31,7 +32,7 @@ internal static class UnreadableFiles
                             .Order(StringComparer.Ordinal)
                             .Take(ShownMax)
                             .Select(path =>
-                                $"let {files.Owner.Name} {(IsClosed(path) ? "write to" : "read")} {path}, "
+                                $"let {files.Owner.Name} {(IsReadOnlyFolder(path) ? "write to" : "read")} {path}, "
                                 + "or move it away: until then, no node gets a new copy"
                             ),
                     ]
@@ -44,12 +45,14 @@ internal static class UnreadableFiles
             ? folder.EnumerateFileSystemInfos("*", AllThatIsReadable).Prepend(entry)
             : [entry];
 
-    /// <summary>A base backup gives a folder its mode before it fills it.</summary>
-    private static bool IsClosed(string path) =>
+    /// <summary>Whether the path is a read-only folder. A base backup gives a folder its mode before it fills
+    /// it.</summary>
+    private static bool IsReadOnlyFolder(string path) =>
         Directory.Exists(path)
         && (File.GetUnixFileMode(path) & (UnixFileMode.UserRead | UnixFileMode.UserWrite)) == UnixFileMode.UserRead;
 
-    /// <summary>PostgreSQL skips links. A file without a size may be a pipe, so it is not opened.</summary>
+    /// <summary>Whether a base backup would fail at the entry. PostgreSQL skips links. A file without a size may be a
+    /// pipe, so it is not opened.</summary>
     private static bool IsUnreadable(DatabaseFiles files, FileSystemInfo entry)
     {
         try
@@ -57,7 +60,7 @@ internal static class UnreadableFiles
             if (entry.LinkTarget is not null)
                 return false;
             if (entry is DirectoryInfo folder)
-                return folder.EnumerateFileSystemInfos().Any() && IsClosed(folder.FullName);
+                return folder.EnumerateFileSystemInfos().Any() && IsReadOnlyFolder(folder.FullName);
             if (entry is FileInfo { Length: > 0 })
                 File.OpenHandle(entry.FullName).Dispose();
             else

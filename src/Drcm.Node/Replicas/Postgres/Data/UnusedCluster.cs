@@ -3,10 +3,11 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>Recognises a cluster in which nothing was ever created, not even a role, such as the one that Debian makes
-/// at the installation. It is no site's data, so it is not set aside.</summary>
+/// at the installation. It has no user data, so it is not set aside.</summary>
 internal sealed class UnusedCluster
 {
-    /// <summary>Every object of a database but a schema or a large object depends on another one.</summary>
+    /// <summary>Finds any object that a user has created. Every object of a database but a schema or a large object
+    /// depends on another one.</summary>
     private static readonly string AnyObject = FormattableString.Invariant(
         $"""
         select 1 from pg_authid where oid >= {StoredData.FirstUserNumber}
@@ -19,11 +20,11 @@ internal sealed class UnusedCluster
     /// <summary>The databases of a new cluster that accept sessions.</summary>
     private static readonly ImmutableArray<string> Databases = ["postgres", "template1"];
 
-    /// <summary>The cluster whose catalogs had no object, and its counter of objects at that time.</summary>
+    /// <summary>The cluster whose catalogs had no object, and its OID counter at that time.</summary>
     private (ulong System, uint NextObject)? _seen;
 
-    /// <summary>Asks a server that has just made a checkpoint and is about to stop. Its files alone cannot tell,
-    /// because the statistics of autovacuum also advance the counter of objects.</summary>
+    /// <summary>Searches the catalogs of a server that has just made a checkpoint and is about to stop. Its files alone
+    /// cannot tell, because the statistics of autovacuum also advance the OID counter.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task AskAsync(DatabaseFiles files, Postmaster server, CancellationToken cancellationToken)
     {
@@ -40,7 +41,7 @@ internal sealed class UnusedCluster
         _seen = (control.System, control.NextObject);
     }
 
-    /// <summary>Whether the directory is empty, or has such a cluster. Its server must have stopped.</summary>
+    /// <summary>Whether the directory is empty, or has an unused cluster. Its server must have stopped.</summary>
     public bool IsIn(DatabaseFiles files) =>
         BestEffort.Read(() => !Directory.EnumerateFileSystemEntries(files.Data).Any(), false)
         || (

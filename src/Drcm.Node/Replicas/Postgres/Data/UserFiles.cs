@@ -4,19 +4,19 @@ using Drcm.Node.Resources.Mounts;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>What the administrator has in the data directory, and whether the owner of the data can move or copy
-/// it.</summary>
+/// <summary>Finds the administrator's files in the data directory, and checks whether the owner of the data can move or
+/// copy them. A rewind or a base backup would otherwise lose them.</summary>
 internal sealed class UserFiles(DatabaseFiles files)
 {
-    /// <summary>A folder in the data directory, while files are put back.</summary>
+    /// <summary>Name of a working folder in the data directory, which exists while files are put back.</summary>
     public const string Work = "drcm.work";
 
-    /// <summary>More than settings and certificates need.</summary>
+    /// <summary>The size up to which an entry counts as small: more than settings and certificates need.</summary>
     private const int CopiedBytesMax = 1 << 20;
     private const int CopiedFilesMax = 100;
 
-    /// <summary>What PostgreSQL and drcm keep there.</summary>
-    private static readonly ImmutableHashSet<string> OfPrograms =
+    /// <summary>The entries of a data directory that belong to PostgreSQL or drcm.</summary>
+    private static readonly ImmutableHashSet<string> ProgramEntries =
     [
         "PG_VERSION",
         "base",
@@ -61,19 +61,21 @@ internal sealed class UserFiles(DatabaseFiles files)
         Work,
     ];
 
-    /// <summary>A cluster that drcm has created has none.</summary>
+    /// <summary>The administrator's entries. A cluster that drcm has created has none.</summary>
     public FileSystemInfo[] All =>
         File.Exists(files.Untouched) || !Directory.Exists(files.Data)
             ? []
-            : [.. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Where(e => !IsOfPrograms(e.Name))];
+            : [.. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Where(e => !IsProgramEntry(e.Name))];
 
-    /// <summary>Some sites have the socket of the server there, with its lock file.</summary>
-    private static bool IsOfPrograms(string name) =>
-        OfPrograms.Contains(name)
+    /// <summary>Whether an entry belongs to PostgreSQL or drcm. That includes the server's socket and its lock file,
+    /// which some administrators put there.</summary>
+    private static bool IsProgramEntry(string name) =>
+        ProgramEntries.Contains(name)
         || name.StartsWith(".s.PGSQL.", StringComparison.Ordinal)
         || name.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal);
 
-    /// <summary>Why they cannot all be put beside the data directory, with the remedy. Changes nothing.</summary>
+    /// <summary>Why the administrator's files cannot all be put beside the data directory, with the remedy. Changes
+    /// nothing.</summary>
     /// <returns>Null: they can.</returns>
     /// <exception cref="IOException">The owner cannot read the data directory.</exception>
     public string? WhyNotSaved() =>
@@ -93,12 +95,13 @@ internal sealed class UserFiles(DatabaseFiles files)
             return isCopied ? BaseBackup.WhyNoRoom(files, all.Sum(BytesOf), "your files in the data directory") : null;
         });
 
-    /// <summary>A copy of logs or dumps could fill the disk.</summary>
+    /// <summary>Whether the entry is small and can be copied. Copying logs or dumps could fill the disk.</summary>
     public bool IsSmall(FileSystemInfo entry) =>
         BestEffort.Read(() => !Within(entry).Skip(CopiedFilesMax).Any() && BytesOf(entry) <= CopiedBytesMax, false)
         && CanCopy(entry);
 
-    /// <summary>A copy would change the owner of other accounts' files, and is no mount point.</summary>
+    /// <summary>Whether the owner of the data can copy the entry faithfully. Copying would change the owner of other
+    /// accounts' files, and lose a mount point.</summary>
     public bool CanCopy(FileSystemInfo entry) =>
         !MountEntry.Within(entry.FullName).Any()
         && BestEffort.Read(
@@ -110,9 +113,9 @@ internal sealed class UserFiles(DatabaseFiles files)
             false
         );
 
-    /// <summary>pg_rewind overwrites what the primary has too, and fails at a key with the mode 0400. Only for entries
-    /// of which a copy is saved.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Makes the administrator's files writable. <c>pg_rewind</c> overwrites what the primary has too, and
+    /// fails at a key with the mode 0400. Only for entries that are saved.</summary>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public void MakeWritable() =>
         files.Owner.Do(() =>
         {
@@ -156,7 +159,8 @@ internal sealed class UserFiles(DatabaseFiles files)
         }
     }
 
-    /// <summary>A folder that gets another parent is written to.</summary>
+    /// <summary>Whether the entry can be moved, or else copied. Moving a folder needs permission to write to
+    /// it.</summary>
     private bool CanMove(FileSystemInfo entry) =>
         entry is not DirectoryInfo { LinkTarget: null }
         || (IsOwners(entry) && entry.UnixFileMode.HasFlag(UnixFileMode.UserWrite))

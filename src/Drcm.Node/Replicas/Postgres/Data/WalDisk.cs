@@ -4,7 +4,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A <c>pg_wal</c> that is a link to another disk. A new copy has its WAL there, too.</summary>
+/// <summary>A <c>pg_wal</c> that is a link to another disk. A base backup puts its WAL there, too.</summary>
 /// <param name="Place">Where the link leads.</param>
 internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 {
@@ -12,11 +12,11 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
     public string? UserFile =>
         Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e)));
 
-    /// <summary>The account can let the link lead anywhere.</summary>
+    /// <summary>Whether the folder belongs to PostgreSQL's account, which could point the link anywhere.</summary>
     public bool IsOwned => FileFacts.Of(Place)?.User == Files.Owner.User;
 
-    /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at
-    /// <see cref="Place"/>.</summary>
+    /// <summary>The path for a new folder on the WAL disk: beside <see cref="Place"/>, or inside it if it is a mount
+    /// point.</summary>
     /// <exception cref="DatabaseException">The link leads to a folder of somebody else.</exception>
     public string Beside(string ending) =>
         !IsOwned ? throw new DatabaseException($"{Files.Wal} is a link, and {RootWork.NotOwned(Place, Files.Owner)}")
@@ -39,8 +39,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
             ),
         };
 
-    /// <summary>After the data directories are exchanged: the new WAL takes the place of the former, which the former
-    /// data keep.</summary>
+    /// <summary>Puts the new WAL in the place of the former WAL, which stays linked to the former data. Call after the
+    /// data directories are swapped.</summary>
     /// <param name="copied">Folder with the new WAL.</param>
     /// <param name="former">The former data directory.</param>
     /// <returns>Where the former WAL is now.</returns>
@@ -68,7 +68,7 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
         return aside;
     }
 
-    private static bool IsOfPostgres(string path) => OwnName().IsMatch(Path.GetFileName(path));
+    private static bool IsOfPostgres(string path) => WalEntryName().IsMatch(Path.GetFileName(path));
 
     [GeneratedRegex(
         @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|"
@@ -76,9 +76,10 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]
-    private static partial Regex OwnName();
+    private static partial Regex WalEntryName();
 
-    /// <summary>Restored data keep their WAL in the folder that drcm has made.</summary>
+    /// <summary>Matches the suffix that drcm gives a WAL folder. Restored data keep their WAL in the folder that drcm
+    /// has made.</summary>
     [GeneratedRegex(@"\.(copy|replaced)-\d{8}-\d{6}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex OwnEnding();
 

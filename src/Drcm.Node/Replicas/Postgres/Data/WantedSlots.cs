@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The replication slots of a site that cm.cfg wants on each node.</summary>
-/// <param name="Logical">Those of logical consumers that have the option <c>failover</c>.</param>
+/// <summary>The users' replication slots that cm.cfg wants on each node.</summary>
+/// <param name="Logical">Whether to keep the slots of logical consumers that have the option <c>failover</c>.</param>
 internal sealed record WantedSlots(bool Logical, ImmutableArray<string> Physical)
 {
     /// <summary>From this version on, a replica can copy logical slots.</summary>
@@ -16,7 +16,8 @@ internal sealed record WantedSlots(bool Logical, ImmutableArray<string> Physical
 
     public bool IsAny => Logical || !Physical.IsEmpty;
 
-    /// <summary>What replicas need for it, as lines of cm.cfg. A primary ignores them.</summary>
+    /// <summary>The settings that replicas need to copy logical slots, as lines of cm.cfg. A primary ignores
+    /// them.</summary>
     public ImmutableArray<string> Settings =>
         Logical ? ["hot_standby_feedback = on", "sync_replication_slots = on"] : [];
 

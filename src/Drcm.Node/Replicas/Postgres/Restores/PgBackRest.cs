@@ -10,7 +10,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>The repository into which <c>archive_command</c> writes.</summary>
+/// <summary>Runs pgBackRest to choose and restore backups, from the repository into which <c>archive_command</c>
+/// writes.</summary>
 /// <param name="words">The program, and the options that name the repository.</param>
 internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> words)
 {
@@ -21,8 +22,9 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     private static readonly TimeSpan InfoTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RestoreTimeout = TimeSpan.FromDays(7);
 
-    /// <summary>The other options of <c>archive-push</c> are not valid for a restore.</summary>
-    private static readonly string[] OfRepository = ["--stanza", "--config", "--repo"];
+    /// <summary>Prefixes of the options that name the repository. The other options of <c>archive-push</c> are not
+    /// valid for a restore.</summary>
+    private static readonly string[] RepositoryOptions = ["--stanza", "--config", "--repo"];
 
     /// <exception cref="DatabaseException">The database does not archive with pgBackRest.</exception>
     public static async Task<PgBackRest> OfAsync(ReplicaContext context, CancellationToken cancellationToken) =>
@@ -54,6 +56,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     public Task<string> VersionAsync(CancellationToken cancellationToken) =>
         new PgBackRest(files, [words[0]]).RunAsync(["version"], InfoTimeout, cancellationToken);
 
+    /// <summary>Takes the program and its repository options from an <c>archive_command</c>.</summary>
     /// <returns>Empty: it is another command.</returns>
     internal static ImmutableArray<string> WordsOf(string command)
     {
@@ -61,7 +64,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             return [];
         if (Path.GetFileName(all[0]) != Program)
             return [];
-        bool IsKept(string word) => OfRepository.Any(name => word.StartsWith(name, StringComparison.Ordinal));
+        bool IsKept(string word) => RepositoryOptions.Any(name => word.StartsWith(name, StringComparison.Ordinal));
         bool IsValue(int at) => IsKept(all[at - 1]) && !all[at - 1].Contains('=', StringComparison.Ordinal);
         return [.. all.Where((word, at) => at == 0 || IsKept(word) || IsValue(at))];
     }
@@ -138,8 +141,8 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             select Convert.ToInt32(name[..TimelineChars], 16),
         ];
 
-    /// <summary>Where the timelines before this one were left. <c>archive-get</c> would need the present data, which
-    /// may be gone.</summary>
+    /// <summary>Reads from the archive where each earlier timeline ended. <c>archive-get</c> would need the present
+    /// data, which may be gone.</summary>
     private async Task<ImmutableArray<WalEnd>> HistoryAsync(
         string archive,
         int timeline,
@@ -195,7 +198,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
 
     private async Task<string> RunAsync(string[] arguments, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var said = new StringBuilder();
+        var output = new StringBuilder();
         try
         {
             _ = await new DatabasePrograms(files).RunAsync(
@@ -203,18 +206,18 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
                 [.. words, .. arguments],
                 timeout,
                 cancellationToken,
-                text => said.Append(text)
+                text => output.Append(text)
             );
-            return said.ToString();
+            return output.ToString();
         }
         catch (DatabaseException e)
         {
-            var error = said.ToString().Split("ERROR: ", 2).Skip(1).FirstOrDefault()?.Split('\n')[0];
+            var error = output.ToString().Split("ERROR: ", 2).Skip(1).FirstOrDefault()?.Split('\n')[0];
             throw new DatabaseException($"{Program}: {error ?? e.Message}", e);
         }
     }
 
-    /// <param name="End">The WAL without which it is not complete.</param>
+    /// <param name="End">The WAL position up to which the backup must be replayed to be consistent.</param>
     private sealed record Backup(string Label, DateTimeOffset Stop, WalEnd End, long Bytes)
     {
         public static Backup Of(JsonElement backup)

@@ -4,14 +4,17 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>Whether a folder can replace a copy, and whether a server on it leaves that copy alone.</summary>
+/// <summary>Checks that a folder with restored data can replace the data directory, and that a server on that folder
+/// would not touch the live data.</summary>
 internal static class RestoredCheck
 {
-    /// <summary>The path of a socket has at most 107 bytes, and its name is part of that.</summary>
+    /// <summary>The longest path of the folder, which also holds the server's socket. The path of a socket has at most
+    /// 107 bytes, and its name is part of that.</summary>
     private const int FolderBytesMax = 90;
 
+    /// <summary>Why the restored data cannot be used.</summary>
     /// <param name="others">The folders of the other rows of cm.cfg.</param>
-    /// <returns>A sentence with the remedy; null: it can.</returns>
+    /// <returns>A sentence with the remedy; null: they can.</returns>
     public static string? WhyNot(DatabaseFiles live, RestoredServer restored, string[] others)
     {
         var (files, folder) = (restored.Files, restored.Files.Data);
@@ -42,12 +45,12 @@ internal static class RestoredCheck
     public static ulong? SystemOf(DatabaseFiles live) =>
         File.Exists(live.OwnSettings) && ControlFile.Of(live).System is not 0 and var system ? system : null;
 
-    /// <summary>The numbers of the tablespaces of a data directory.</summary>
+    /// <summary>The OIDs of the tablespaces of a data directory.</summary>
     private static string[] Tablespaces(DatabaseFiles files) =>
         [.. Links(files).Select(link => Path.GetFileName(link))];
 
-    /// <summary>Its WAL creates such a tablespace in the folder of the present one, and may empty that
-    /// folder.</summary>
+    /// <summary>Refuses a backup that lacks one of the present tablespaces; null: it has all. The replay would create
+    /// that tablespace in the folder of the present one, and may empty that folder.</summary>
     public static string? WhyNewer(DatabaseFiles live, IEnumerable<string> restored) =>
         Tablespaces(live).Except(restored, StringComparer.Ordinal).FirstOrDefault() is { } number
             ? $"the tablespace {number} is newer than that backup, and the replay could overwrite its present files; "
@@ -62,7 +65,8 @@ internal static class RestoredCheck
             ? $"{folder} is on another file system than {live.Data}; move it beside that"
         : BaseBackup.WhyNotExchangeable(live) ?? BaseBackup.WhyNotExchangeable(live with { Data = folder });
 
-    /// <summary>The WAL and the tablespaces count, too: a copy of a data directory still links to them.</summary>
+    /// <summary>Whether two data directories share files. The WAL and the tablespaces count, too: a copy of a data
+    /// directory still links to them.</summary>
     private static bool Overlap(string folder, string other) =>
         KeptData
             .PlacesOf(folder)

@@ -7,18 +7,19 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>Puts restored data in the place of the copy when the log has named them. The spool has their name and their
+/// <summary>Swaps restored data with the data directory once the log has named them. The spool has their name and their
 /// inode, so the exchange continues after a power cut at any point.</summary>
 internal sealed class RestoredExchange(ReplicaContext context)
 {
-    private static readonly FormerData Before = FormerData.Kept(
+    private static readonly FormerData BeforeRestore = FormerData.Kept(
         "they are from before a restore, and may have commits that the restored data lack"
     );
 
     private readonly string _path = $"{context.Memory.Path}@restored";
     private readonly DatabaseFiles _files = context.Files;
 
-    /// <summary>Before the log is asked.</summary>
+    /// <summary>Names the restored data, and records their folder. Call before the restore is proposed to the
+    /// log.</summary>
     /// <returns>The name that these data have as a copy.</returns>
     /// <exception cref="IOException">Not stored.</exception>
     public string Offer(string folder)
@@ -28,9 +29,10 @@ internal sealed class RestoredExchange(ReplicaContext context)
         return name;
     }
 
-    /// <summary>Does nothing unless the order follows from a restore on this node.</summary>
+    /// <summary>Stops the server and swaps the data. Does nothing unless the order follows from a restore on this
+    /// node.</summary>
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
-    /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
+    /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
     {
         if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.Memory.Stored.Name == name)
@@ -41,7 +43,8 @@ internal sealed class RestoredExchange(ReplicaContext context)
             return;
         hold.RefuseChange();
         var settings = new LocalSettings(_files, context.Folders);
-        // After an interrupted exchange, it is not known whether files of the site were left in the former data.
+        // After an interrupted exchange, it is not known whether the administrator's files were left in the former
+        // data.
         var isUnused = false;
         if (!(restored with { Path = _files.Data }).IsThere)
         {
@@ -54,7 +57,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
             await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);
         }
         if (Directory.Exists(restored.Path))
-            Keep(restored.Path, isUnused ? FormerData.Unused : Before);
+            Keep(restored.Path, isUnused ? FormerData.Unused : BeforeRestore);
         settings.Restore();
         context.Memory.Take(name);
         File.Delete(_path);
@@ -65,7 +68,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         var ending = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
         var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, ending));
         SiblingFolders.MoveOwned(_files.Owner, folder, kept);
-        // A folder that is the top of its disk also has the restored WAL.
+        // A folder that is a mount point also has the restored WAL.
         string[] wal = WalDisk.Of(_files with { Data = kept })
             is { IsMountPoint: false, IsOwned: true, UserFile: null } disk
             ? [disk.Place]

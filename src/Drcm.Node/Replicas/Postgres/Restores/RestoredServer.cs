@@ -8,18 +8,19 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>A server on restored data beside the copy. It has no TCP port, archives nothing, and nothing subscribes
-/// from it. Each step may be repeated after a crash.</summary>
+/// <summary>A temporary server that recovers restored data beside the live ones, so that an operator can inspect them.
+/// It has no TCP port, archives nothing, and nothing subscribes from it. Each step may be repeated after a
+/// crash.</summary>
 internal sealed class RestoredServer
 {
     private const string Header = "# Written by drcm for a restore";
 
     /// <summary>The content of a history file that only keeps its number from being used.</summary>
-    private const string Taken = "# drcm: the database has had this timeline\n";
+    private const string ReservedMarker = "# drcm: the database has had this timeline\n";
 
     private const int FirstWithoutStatisticsFolder = 15;
 
-    /// <summary>Each start may find a higher limit in the WAL.</summary>
+    /// <summary>The limit on attempts to start. Each start may find a higher limit in the WAL.</summary>
     private const int StartsMax = 8;
 
     private const string Replay = """
@@ -28,12 +29,12 @@ internal sealed class RestoredServer
         """;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan SayInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>For one file of WAL, while the server accepts no session.</summary>
+    /// <summary>Timeout for the replay of one WAL file, while the server accepts no session.</summary>
     private static readonly TimeSpan FileTimeout = TimeSpan.FromMinutes(2);
 
-    private static readonly string[] OfRecovery =
+    private static readonly string[] RecoverySettingNames =
     [
         "restore_command",
         "recovery_target",
@@ -62,15 +63,16 @@ internal sealed class RestoredServer
             ? first[Header.Length..].Trim()
             : null;
 
-    /// <summary>It has WAL to fetch.</summary>
+    /// <summary>Whether the server still has WAL to fetch from the archive.</summary>
     public bool IsRecovering => Recovery().Length > 0;
 
     private string[] Lines => Files.Owner.TextOf(Files.OwnSettings).Split('\n');
 
     private string RecoverySignal => Path.Combine(Files.Data, "recovery.signal");
 
-    /// <summary>They override all files, also <c>postgresql.auto.conf</c> of the backup.</summary>
-    private string[] Fixed =>
+    /// <summary>The settings that isolate the server, for its command line. They override all files, also
+    /// <c>postgresql.auto.conf</c> of the backup.</summary>
+    private string[] FixedSettings =>
         [
             $"data_directory={Files.Data}",
             $"hba_file={Files.OwnAccess}",
@@ -100,7 +102,7 @@ internal sealed class RestoredServer
 
     /// <summary>Takes what the restoring tool has set into drcm's own file, where it counts for this server
     /// only.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public void Prepare(string note)
     {
         Write(note, Recovery());
@@ -113,7 +115,7 @@ internal sealed class RestoredServer
     /// <exception cref="DatabaseException">It does not get there.</exception>
     public async Task<string?> OpenAsync(Func<string, Task> say, CancellationToken cancellationToken)
     {
-        var (said, hasTarget) = (_live.Time.GetTimestamp(), Recovery().Any(IsTarget));
+        var (reportedAt, hasTarget) = (_live.Time.GetTimestamp(), Recovery().Any(IsTarget));
         await using var local = new LocalSession(Files);
         for (var starts = 0; ; await Task.Delay(PollInterval, _live.Time, cancellationToken))
         {
@@ -127,18 +129,18 @@ internal sealed class RestoredServer
             else if (isReplica == "f" || waits == "RecoveryPause")
                 return newest;
             else if (waits == "RecoveryRetrieveRetryInterval")
-                return hasTarget ? throw new DatabaseException(WhyShort(newest)) : newest;
-            if (newest is null || _live.Time.GetElapsedTime(said) < SayInterval)
+                return hasTarget ? throw new DatabaseException(WhyTargetNotReached(newest)) : newest;
+            if (newest is null || _live.Time.GetElapsedTime(reportedAt) < ProgressInterval)
                 continue;
             await say($"It has the commits up to {newest}.");
-            said = _live.Time.GetTimestamp();
+            reportedAt = _live.Time.GetTimestamp();
         }
     }
 
     /// <summary>Promotes the open server to a timeline above <paramref name="highest"/>, and stops it.</summary>
     /// <param name="archived">The timelines that the archive has; null: unknown.</param>
     /// <exception cref="DatabaseException">It fails.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task<WalEnd> FinishAsync(int highest, int[]? archived, CancellationToken cancellationToken)
     {
         if (_server.Running is { IsPrimary: true })
@@ -146,8 +148,8 @@ internal sealed class RestoredServer
             await StopAsync(cancellationToken);
             _ = await OpenAsync(_ => Task.CompletedTask, cancellationToken);
         }
-        // PostgreSQL takes the first number after its own for which it finds no file.
-        Take(Enumerable.Range(2, Math.Max(0, highest - 1)));
+        // PostgreSQL takes the first timeline number after its own for which it finds no history file.
+        ReserveTimelines(Enumerable.Range(2, Math.Max(0, highest - 1)));
         await using (var local = new LocalSession(Files))
         {
             var session = await local.GetAsync(cancellationToken);
@@ -163,7 +165,7 @@ internal sealed class RestoredServer
         var left = Math.Min(highest, TimelineFile.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
         var later = Enumerable.Range(left + 1, timeline - left);
         int[] lacking = [.. later.Where(number => number > highest || archived?.Contains(number) == false)];
-        Take(lacking);
+        ReserveTimelines(lacking);
         new ArchiveQueue(Files).Add(lacking.Select(t => new WalEnd(t, 0)));
         return new WalEnd(timeline, ControlFile.Of(Files).Checkpoint);
     }
@@ -174,16 +176,16 @@ internal sealed class RestoredServer
     private static bool IsTarget(string line) =>
         OverridingSettings.NameOf(line) is not ("restore_command" or "recovery_target_timeline");
 
-    private string WhyShort(string? newest) =>
+    private string WhyTargetNotReached(string? newest) =>
         $"the archive has no commit after that time; {(newest is null ? "" : $"its newest one is of {newest}; ")}"
         + $"name an earlier time, or see in {Files.Log} whether a file is missing";
 
-    private void Take(IEnumerable<int> timelines)
+    private void ReserveTimelines(IEnumerable<int> timelines)
     {
         foreach (var file in timelines.Select(timeline => Path.Combine(Files.Wal, $"{timeline:X8}.history")))
         {
             if (FileFacts.Of(file) is null)
-                Files.Owner.Store(file, Taken);
+                Files.Owner.Store(file, ReservedMarker);
         }
     }
 
@@ -200,7 +202,7 @@ internal sealed class RestoredServer
         return
         [
             .. lines
-                .Where(line => isDue && OfRecovery.Contains(OverridingSettings.NameOf(line)))
+                .Where(line => isDue && RecoverySettingNames.Contains(OverridingSettings.NameOf(line)))
                 .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal)),
         ];
     }
@@ -217,7 +219,7 @@ internal sealed class RestoredServer
                         $"{Header} {note}",
                         $"include {PostgresSections.Quote(_live.Settings)}",
                         $"include_if_exists {PostgresSections.Quote(_live.SharedSettings)}",
-                        .. Fixed
+                        .. FixedSettings
                             .Select(setting => setting.Split('=', 2))
                             .Select(s => $"{s[0]} = {PostgresSections.Quote(s[1])}"),
                         .. PostgresSections.OfRestores.Select(name => $"{name} = ''"),
@@ -228,7 +230,7 @@ internal sealed class RestoredServer
         );
     }
 
-    /// <summary>Returns when the server accepts sessions.</summary>
+    /// <summary>Starts the server, and returns when it accepts sessions.</summary>
     private async Task StartAsync(int starts, CancellationToken cancellationToken)
     {
         var log = new ServerLog(Files);
@@ -239,9 +241,9 @@ internal sealed class RestoredServer
             {
                 if (starts++ == StartsMax)
                     throw new DatabaseException(log.Reason() ?? $"it ends; see {Files.Log}");
-                RemoveTaken();
+                RemoveReservations();
                 Prepare(Note ?? "");
-                await _server.StartAsync(Fixed, cancellationToken);
+                await _server.StartAsync(FixedSettings, cancellationToken);
             }
             var now = string.Concat(
                 Postmaster
@@ -257,18 +259,19 @@ internal sealed class RestoredServer
         }
     }
 
-    /// <summary>Leaves data that start as a replica of nothing, on their own timeline.</summary>
+    /// <summary>Stops the server, and leaves data that start as a replica without a primary, on their own
+    /// timeline.</summary>
     private async Task StopAsync(CancellationToken cancellationToken)
     {
         await _server.StopAsync(cancellationToken);
-        RemoveTaken();
+        RemoveReservations();
         Prepare(Note ?? "");
     }
 
-    private void RemoveTaken() =>
+    private void RemoveReservations() =>
         Files.Owner.Do(() =>
         {
-            foreach (var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == Taken))
+            foreach (var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == ReservedMarker))
                 File.Delete(file);
         });
 }

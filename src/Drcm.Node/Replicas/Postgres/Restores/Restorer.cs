@@ -10,19 +10,22 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>Restores PostgreSQL with pgBackRest, or takes what another tool has restored.</summary>
+/// <summary>Runs the steps of a point-in-time restore in a folder beside the live data. Restores with pgBackRest, or
+/// takes what another tool has restored.</summary>
 internal sealed class Restorer(ReplicaContext context) : IRestorer
 {
     private const string Ending = "restored";
 
-    /// <summary>What a replay leaves to the database on each disk: four segments of WAL.</summary>
+    /// <summary>The free space that a replay leaves to the database on each disk: four segments of WAL.</summary>
     private const long ReserveBytes = 64 << 20;
 
-    /// <summary>The replay ends at the first commit after its target, so there has to be one.</summary>
+    /// <summary>An empty commit. The replay ends at the first commit after its target, so there has to be
+    /// one.</summary>
     private const string Commit =
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
-    /// <summary>An archive that lags may have the wanted time all the same.</summary>
+    /// <summary>How long to wait for the newest WAL to be archived. An archive that lags may have the wanted time all
+    /// the same.</summary>
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -30,7 +33,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
 
     public string OwnFolder => SiblingFolders.Of(_files, Ending);
 
-    /// <summary>From then on, the status names restored data that are neither used nor discarded.</summary>
+    /// <summary>The time from which the status names restored data that are neither used nor discarded.</summary>
     private DateTimeOffset Until => context.Time.GetUtcNow() + DataSafety.RetiredAge;
 
     private bool IsRecorded => context.Folders.All.Any(folder => folder.Path == OwnFolder);
@@ -138,7 +141,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     public async Task DiscardAsync(string folder)
     {
         var server = ServerOn(folder);
-        // Only the settings of a restore tell its server from that of the copy.
+        // Only the settings of a restore tell its server from the live one.
         if (server.Note is not null)
             await server.EndAsync();
         if (folder != OwnFolder || !IsRecorded)
@@ -148,7 +151,8 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
             throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
     }
 
-    /// <summary>The WAL may need far more room than the backup, on the disks of the database that serves.</summary>
+    /// <summary>Runs the replay, and discards the restore if a disk is nearly full. The WAL may need far more room than
+    /// the backup, on the disks of the database that serves.</summary>
     private async Task<string?> WhileRoomAsync(
         RestoredServer server,
         Func<CancellationToken, Task<string?>> replay,
@@ -176,6 +180,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     private static bool IsNearlyFull(string place) =>
         BestEffort.Read(() => new DriveInfo(place).AvailableFreeSpace < ReserveBytes, false);
 
+    /// <summary>The timelines that the archive has.</summary>
     /// <returns>Null: another tool has the archive, or it does not answer.</returns>
     private async Task<int[]?> ArchivedAsync(CancellationToken cancellationToken)
     {
@@ -189,7 +194,8 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
         }
     }
 
-    /// <summary>A backup does not tell the size of each tablespace, so the present one stands for it.</summary>
+    /// <summary>Why the backup does not fit; null: it does. A backup does not give the size of each tablespace, so the
+    /// present size is used.</summary>
     private string? WhyNoRoom(ChosenBackup backup, Tablespace[] tablespaces)
     {
         var present = TablespaceLink

@@ -6,22 +6,24 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Asks the primary what a <see cref="ClosedReplica"/> receives. It has to count as a replica: the commit that
-/// would open it may wait for one.</summary>
+/// <summary>Asks the primary how much WAL the local replica has received while that replica accepts no session
+/// (<see cref="ClosedReplica"/>). It must be able to become a synchronous replica, because the commit that would open
+/// it may wait for one.</summary>
 internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own, WorkState state)
 {
     private const string Question = """
         select left(pg_walfile_name(pg_current_wal_lsn()), 8), flush_lsn, replay_lsn, pg_current_wal_insert_lsn()
-        from pg_stat_replication where application_name = $1 and replay_lsn is not null order by backend_start desc limit 1
+        from pg_stat_replication where application_name = $1 and replay_lsn is not null
+        order by backend_start desc limit 1
         """;
 
-    /// <summary>A rewound or new copy is whole when it has replayed what the primary had at some time
-    /// afterwards.</summary>
-    private long? _wholeAt;
+    /// <summary>The end of the primary's WAL at its first answer. A rewound or new copy is consistent once it is
+    /// replayed up to there.</summary>
+    private long? _consistentAt;
 
     private WalEnd? _received;
 
-    /// <param name="session">On the primary.</param>
+    /// <param name="session">A session on the primary.</param>
     /// <returns>The position at which the replica waits for WAL; null: it receives some.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
@@ -36,8 +38,8 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
         {
             return await own.Closed.NeededAsync(cancellationToken);
         }
-        _wholeAt ??= WalText.Position(written);
-        if (WalText.Position(replayed) >= _wholeAt)
+        _consistentAt ??= WalText.Position(written);
+        if (WalText.Position(replayed) >= _consistentAt)
         {
             own.Rewound.Remove();
             _received = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);

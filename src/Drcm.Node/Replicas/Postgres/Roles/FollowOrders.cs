@@ -6,7 +6,9 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Carries out the orders for a replica: to follow a primary, and to fall silent.</summary>
+/// <summary>Carries out the orders for a replica: to follow a primary, and to detach from it for a takeover. Before the
+/// replica follows, its data are kept, rewound or replaced by a base backup, as <see cref="RejoinRule"/>
+/// decides.</summary>
 internal sealed class FollowOrders(
     ReplicaContext context,
     LocalSession local,
@@ -26,7 +28,7 @@ internal sealed class FollowOrders(
     public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);
-        var way = Return();
+        var rejoin = Rejoin();
         if (own.Server.Running is null)
             hold.RefuseStart();
         if (state.TakeReplacement() is { } asked)
@@ -49,10 +51,11 @@ internal sealed class FollowOrders(
         await StreamAsync(order, cancellationToken);
         _former.Forget();
         state.ClearOrderProblems();
-        await removal.RunAsync(way.Complete, cancellationToken);
+        await removal.RunAsync(rejoin.Complete, cancellationToken);
     }
 
-    /// <summary>A replay would write where the disk belongs, and a new copy would fill the disk below it.</summary>
+    /// <summary>Refuses to continue while a tablespace is missing. A replay would write into the empty mount point, and
+    /// a base backup would fill the parent file system.</summary>
     /// <exception cref="DatabaseException">A tablespace is missing. The server is stopped, except in maintenance.
     /// </exception>
     public async Task RefuseWithoutTablespaceAsync(CancellationToken cancellationToken)
@@ -68,7 +71,8 @@ internal sealed class FollowOrders(
         throw new DatabaseException(why);
     }
 
-    /// <summary>Is tried once: after a failure, the copy follows with the data that it has.</summary>
+    /// <summary>Replaces the data for <c>drcm postgres reinit</c>. There is one attempt: after a failure, the replica
+    /// follows with the data that it has.</summary>
     private async Task ReplaceAsAskedAsync(
         Follow order,
         TaskCompletionSource<string?> asked,
@@ -87,9 +91,9 @@ internal sealed class FollowOrders(
         }
     }
 
-    /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator
-    /// asks for it, by removing the file of the copy from the spool. Data that have left the history are replaced in
-    /// any case.</summary>
+    /// <summary>Detaches the replica to find the end of its WAL. If the server fails, the administrator has to ask for
+    /// a base backup by removing the state file from the spool: it would not help against a wrong setting or a disk
+    /// that is not mounted. Data that have left the history are replaced in any case.</summary>
     /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and needs a base backup.</returns>
     private async Task<WalEnd?> DetachAsync(Follow order, CancellationToken cancellationToken)
     {
@@ -136,7 +140,7 @@ internal sealed class FollowOrders(
             switch (RejoinRule.Decide(order, facts).Step)
             {
                 case RejoinStep.Identify:
-                    var isReplica = await Return().IsReplicaOfAsync(primary, cancellationToken);
+                    var isReplica = await Rejoin().IsReplicaOfAsync(primary, cancellationToken);
                     facts = ReadFacts(order) with { IsReplicaOfPrimary = isReplica };
                     break;
                 case RejoinStep.Detach:
@@ -162,7 +166,7 @@ internal sealed class FollowOrders(
     /// <summary>Reads what the files and the stored state show. Asks no server.</summary>
     private RejoinFacts ReadFacts(Follow order, ReplaceReason? demand = null)
     {
-        var (data, stored) = (Return(), context.Memory.Stored);
+        var (data, stored) = (Rejoin(), context.Memory.Stored);
         var isDamaged = data.IsDamaged;
         return new RejoinFacts
         {
@@ -192,13 +196,13 @@ internal sealed class FollowOrders(
                 // The comparison is left out while the primary has too many clients and WAL senders.
                 throw new DatabaseException("the primary has too many clients to be compared with this copy");
             case { Step: RejoinStep.Restart }:
-                BeginReturn();
+                BeginRejoin();
                 await own.StopAtOnceAsync();
                 break;
             case { Step: RejoinStep.Rewind, Former: { } former } when facts.End is { } end:
-                BeginReturn();
+                BeginRejoin();
                 var primary = context.Addresses(order.Primary);
-                if (!await Return().RewindAsync(primary, order.History, end, former.Why, cancellationToken))
+                if (!await Rejoin().RewindAsync(primary, order.History, end, former.Why, cancellationToken))
                     await ReplaceAsync(order, former, cancellationToken);
                 break;
             case { Step: RejoinStep.Replace, Former: { } former, Reason: var reason }:
@@ -206,7 +210,7 @@ internal sealed class FollowOrders(
                     RefuseIfDataAreMissing();
                 // These data are known to be of this database, so the report need not wait for the primary's answer.
                 if (reason is ReplaceReason.StaleRewind or ReplaceReason.UnknownFork)
-                    BeginReturn();
+                    BeginRejoin();
                 await ReplaceAsync(order, former, cancellationToken);
                 break;
             default:
@@ -221,16 +225,17 @@ internal sealed class FollowOrders(
             throw new DatabaseException(why);
     }
 
-    /// <summary>All replacements of a replica's data come here.</summary>
+    /// <summary>Replaces the data with a base backup. All replacements of a replica's data come here.</summary>
     private async Task ReplaceAsync(Follow order, FormerData former, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);
         former = await Other.BeforeReplacingAsync(order, primary, cancellationToken) ?? former;
-        BeginReturn();
-        await Return().ReplaceAsync(primary, former, cancellationToken);
+        BeginRejoin();
+        await Rejoin().ReplaceAsync(primary, former, cancellationToken);
     }
 
-    /// <summary>The server stays silent until the primary has answered.</summary>
+    /// <summary>Compares the replica's history with the primary's. The replica stays detached until the primary has
+    /// answered.</summary>
     private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
     {
         var server = own.Running;
@@ -239,33 +244,34 @@ internal sealed class FollowOrders(
                 is { } why
         )
         {
-            var trouble = $"the primary cannot be reached: {why}";
-            state.WaitsFor(trouble);
+            var problem = $"the primary cannot be reached: {why}";
+            state.WaitsFor(problem);
             await Task.Delay(CompareInterval, context.Time, cancellationToken);
             if (own.Running != server)
-                throw new DatabaseException(trouble);
+                throw new DatabaseException(problem);
         }
     }
 
-    /// <summary>Until there is a primary to copy from, the data count as whole: an operator may need them.</summary>
+    /// <summary>Checks that the primary accepts a session. Until there is a primary to copy from, the data count as
+    /// whole: an operator may need them.</summary>
     private async Task ReachPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
     }
 
-    private void BeginReturn() =>
+    private void BeginRejoin() =>
         state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
 
-    private ReplicaRejoin Return() => new(context, own.Server, hold, state.Copies) { Removal = removal.Ended };
+    private ReplicaRejoin Rejoin() => new(context, own.Server, hold, state.Copies) { Removal = removal.Ended };
 
-    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for
-    /// nothing, and is replaced.</summary>
+    /// <summary>Whether an operator has given up commits that this copy may have, or it has left the history. Such a
+    /// copy counts in no takeover, and is replaced.</summary>
     private bool IsGivenUp(ReplicaOrder order) =>
-        context.Memory.Stored is var memory
-        && !memory.Follows(order.Loss)
-        && !(memory.IsStray && memory.Name == order.Chosen);
+        context.Memory.Stored is var stored
+        && !stored.Follows(order.Loss)
+        && !(stored.IsStray && stored.Name == order.Chosen);
 
-    /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have
+    /// <summary>Returns when the replica receives WAL from the primary. Address and password of the primary may have
     /// changed.</summary>
     public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
     {
@@ -298,22 +304,22 @@ internal sealed class FollowOrders(
     {
         if (own.Server.Running is null)
             hold.RefuseStart();
-        if (Return().IsForeign)
+        if (Rejoin().IsForeign)
             RefuseIfDataAreMissing();
         // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
-        if (Return().IsNew && context.Memory.Stored.Known != default)
+        if (Rejoin().IsNew && context.Memory.Stored.Known != default)
             context.Memory.ReplaceRestored();
         if (
-            Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true }
+            Rejoin() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true }
             || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken))
         )
             throw new DatabaseException(OwnServer.Incomplete);
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones
-        // on the same machine. This copy is asked for only if that one fails. The entry that begins the takeover
+        // on the same machine. This replica is needed only if that primary fails. The entry that begins the takeover
         // repeats the order, and must not end the pause.
         if (state.Pause is { } pause && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest)
             await Task.Delay(rest, context.Time, cancellationToken);
-        var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
+        var end = await DetachOrRestartAsync(order, cancellationToken);
         if (IsGivenUp(order))
         {
             throw new DatabaseException(
@@ -325,7 +331,7 @@ internal sealed class FollowOrders(
         state.Progress = state.Progress with { Silent = end };
     }
 
-    private async Task<WalEnd> ReachSilenceOrRestartAsync(DetachReplica order, CancellationToken cancellationToken)
+    private async Task<WalEnd> DetachOrRestartAsync(DetachReplica order, CancellationToken cancellationToken)
     {
         try
         {

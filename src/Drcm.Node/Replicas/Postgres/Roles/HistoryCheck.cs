@@ -5,12 +5,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds out whether the data of a copy belong to the history of the log (rule 9). Timeline numbers do not
-/// tell: somebody may have promoted a standby, or started it as a primary, and then the next promotion of the log takes
-/// the same number.</summary>
+/// <summary>Checks that the promotions in the log explain the history of this node's data (rule 9). Otherwise it marks
+/// the copy as stray, to be set aside and replaced. Timeline numbers are not enough: somebody may have promoted a
+/// replica, or started it as a primary, and then the next promotion of the log takes the same number.</summary>
 internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
 {
-    private const string OfPrimary = """
+    private const string PrimaryHistoryQuery = """
         select system_identifier, (select encode(pg_read_binary_file('pg_wal/' || max(f)), 'escape')
           from pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{8}[.]history$'), pg_is_in_recovery()
         from pg_control_system()
@@ -20,16 +20,18 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// from it.</summary>
     public bool IsCompared { get; set; }
 
-    /// <summary>The data have run as a primary. Only drcm puts the file back, which each promotion removes.</summary>
+    /// <summary>The data have run as a primary. Only drcm puts <c>standby.signal</c> back, which each promotion
+    /// removes.</summary>
     public bool LacksSignal =>
         File.Exists(context.Files.OwnSettings) && !File.Exists(context.Files.StandbySignal) && !IsUnstarted;
 
-    /// <summary>That was not drcm's promotion.</summary>
+    /// <summary>The data have run as a primary without a promotion by drcm.</summary>
     public bool HasRunByHand => LacksSignal && !context.Memory.Stored.IsPromoting;
 
     private bool IsUnstarted => File.Exists(context.Files.BackupLabel) || new RewindMark(context.Files).IsSet;
 
-    /// <summary>Before the server starts as a replica, which hides that it was a primary.</summary>
+    /// <summary>Marks the copy as stray if it was a primary without a promotion in the log. Call before the server
+    /// starts as a replica, which hides that it was a primary.</summary>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckStopped(ReplicaOrder order)
     {
@@ -39,19 +41,20 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         if (!HasRunByHand && (Control.IsReplica || order.IsInDoubt))
             return;
         var timeline = TimelineFile.Newest(context.Files);
-        var memory = context.Memory.Stored;
+        var stored = context.Memory.Stored;
         if (
             !ParentsOf(timeline)
-                .Any(parent => Lineage.HasPromoted(order.History, memory.Name, memory.Used, timeline, parent))
+                .Any(parent => Lineage.HasPromoted(order.History, stored.Name, stored.Used, timeline, parent))
         )
             SetAside(
                 HasRunByHand
-                    ? $"has run as a primary without an order of the cluster{Archived(timeline)}"
+                    ? $"has run as a primary without an order of the cluster{ArchiveWarning(timeline)}"
                     : "was a primary in a history that the cluster does not continue"
             );
     }
 
-    /// <param name="end">End of the WAL of the silent replica.</param>
+    /// <summary>Marks the copy as stray if no promotion in the log has begun its timeline.</summary>
+    /// <param name="end">End of the WAL of the detached replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckSilent(ReplicaOrder order, WalEnd end)
     {
@@ -62,8 +65,9 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
             SetAside($"is on timeline {end.Timeline}, which no promotion of the cluster has begun");
     }
 
-    /// <summary>Rule 7: without WAL that it has had, the data are another copy, from a backup or a snapshot.</summary>
-    /// <param name="end">End of the WAL of the silent replica.</param>
+    /// <summary>Gives the copy a new name if it lacks WAL that it once had. Such data come from a backup or a snapshot,
+    /// and may lack commits that the former copy has confirmed (rule 7).</summary>
+    /// <param name="end">End of the WAL of the detached replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckLength(WalEnd end)
     {
@@ -76,9 +80,9 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         );
     }
 
-    /// <summary>Asks the primary, once after each start of the daemon or of the server, because the data may have
-    /// changed meanwhile.</summary>
-    /// <returns>Null: that is done.</returns>
+    /// <summary>Compares system identifier and timeline history with the primary's, once after each start of the daemon
+    /// or of the server, because the data may have changed meanwhile.</summary>
+    /// <returns>Why the comparison has to be repeated; null: the replica may continue.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
     public async Task<string?> WhyNotComparedAsync(
         ReplicaOrder order,
@@ -96,14 +100,15 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         {
             // Clients may have taken all sessions because their commits wait for this replica. It needs none of these
             // to receive WAL.
-            if (!e.IsFull || IsFromBefore(order, end))
+            if (!e.IsFull || IsFromBeforeInit(order, end))
                 return e.Message;
         }
         await CheckAheadAsync(order, end, cancellationToken);
         return null;
     }
 
-    /// <summary>Rule 11: the copy has answered too late to show that the primary was set back.</summary>
+    /// <summary>Marks the copy as stray if it has WAL that the primary lost by being set back, and the replica answered
+    /// too late for the takeover to notice (rule 11).</summary>
     private async Task CheckAheadAsync(ReplicaOrder order, WalEnd end, CancellationToken cancellationToken)
     {
         if (Lineage.SetBackTo(order.History, end) is null)
@@ -128,21 +133,21 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     )
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
-        var facts = (await session.AskAsync(OfPrimary, cancellationToken))[0];
+        var facts = (await session.AskAsync(PrimaryHistoryQuery, cancellationToken))[0];
         var (own, other) = (TimelineFile.ForksOf(context.Files, end.Timeline), TimelineFile.Parse(facts[1] ?? ""));
-        var isOfSame = facts[0] == $"{unchecked((long)Control.System)}";
-        if (!context.Memory.Stored.IsStray && !(isOfSame && other.AsSpan().StartsWith(own.AsSpan())))
+        var isSameSystem = facts[0] == $"{unchecked((long)Control.System)}";
+        if (!context.Memory.Stored.IsStray && !(isSameSystem && other.AsSpan().StartsWith(own.AsSpan())))
         {
-            // Somebody may have restored a backup there. Then this copy is the one with the rows.
-            if (facts[2] == "t" || hold.IsOn || (isOfSame && own.AsSpan().StartsWith(other.AsSpan())))
+            // Somebody may have restored a backup there. Then this copy is the one with the commits.
+            if (facts[2] == "t" || hold.IsOn || (isSameSystem && own.AsSpan().StartsWith(other.AsSpan())))
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
             SetAside(
-                isOfSame
+                isSameSystem
                     ? $"has another timeline {end.Timeline} than the primary"
                     : "is another database than the primary"
             );
         }
-        else if (!context.Memory.Stored.IsStray && IsFromBefore(order, end))
+        else if (!context.Memory.Stored.IsStray && IsFromBeforeInit(order, end))
         {
             // The log does not know where the database began on this timeline. That may have been a backup from before
             // the end of this copy.
@@ -157,11 +162,11 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     }
 
     /// <summary>The copy is still on the timeline that the data had before <c>drcm postgres init</c>.</summary>
-    private static bool IsFromBefore(ReplicaOrder order, WalEnd end) =>
+    private static bool IsFromBeforeInit(ReplicaOrder order, WalEnd end) =>
         order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue };
 
     /// <summary>After a promotion: whether the replay has ended before the WAL that the copy had reported.</summary>
-    /// <returns>True: the copy counts for nothing from now on.</returns>
+    /// <returns>True: the copy is stray from now on.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
     public bool HasBegunEarly(WalEnd reported)
     {
@@ -179,8 +184,9 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
             ? control
             : throw new IOException($"{context.Files.Data}/global/pg_control cannot be read");
 
-    /// <summary>A server that somebody has started has the site's command for the archive.</summary>
-    private string Archived(int timeline) =>
+    /// <summary>A warning if that timeline has reached the WAL archive; otherwise empty. A server that was started by
+    /// hand uses the administrator's <c>archive_command</c>.</summary>
+    private string ArchiveWarning(int timeline) =>
         timeline > context.Memory.Stored.Known.Timeline
         && new ArchiveQueue(context.Files).HasArchived(new WalEnd(timeline, 0))
             ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, "

@@ -2,15 +2,16 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Watches the tablespaces of a copy for its reports.</summary>
+/// <summary>Notices a missing tablespace, such as one whose disk is not mounted, for the replica's reports.</summary>
 internal sealed class LackingTablespace(DatabaseFiles files)
 {
     private long? _since;
 
-    /// <summary>What is missing, with the remedy; null: nothing was at the last look.</summary>
+    /// <summary>What is missing, with the remedy; null: nothing was at the last check.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>A primary is replaced for that, so a tablespace that it is dropping must not count.</summary>
+    /// <summary>Checks the tablespaces. On a primary, a missing one causes a failover, so it counts only after the time
+    /// that <c>DROP TABLESPACE</c> may take.</summary>
     /// <returns>Whether one is missing.</returns>
     public bool Look(bool isPrimary)
     {

@@ -6,15 +6,16 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Writes lower <see cref="ServerLimits"/> into <c>pg_control</c> and the WAL. Only a primary does that, but
-/// no server may start as one (rule 1). In single-user mode, no client can connect, and no row is written.</summary>
+/// <summary>Writes lower <see cref="ServerLimits"/>, such as <c>max_connections</c>, into <c>pg_control</c> and the
+/// WAL. Only a primary does that, but no server may start as one without a promotion in the log (rule 1). So PostgreSQL
+/// runs in single-user mode, where no client can connect or commit.</summary>
 internal static class LimitLowering
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Call when the primary has just stopped. Is not cancelled: the next start would have to recover from a
-    /// crash. If it fails, the limits stay as they are.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Lowers the limits. Call when the primary has just stopped. It cannot be cancelled: the next start would
+    /// have to recover from a crash. If it fails, the limits stay as they are.</summary>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public static async Task RunAsync(ReplicaContext context)
     {
         try
@@ -23,7 +24,7 @@ internal static class LimitLowering
                 return;
             if (await new ServerLimits(context.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former)
                 return;
-            await RunAloneAsync(context.Files, context.Memory);
+            await RunSingleUserAsync(context.Files, context.Memory);
             context.Notice($"{context.Database}: PostgreSQL no longer needs {string.Join(", ", former)}");
         }
         catch (DatabaseException e)
@@ -33,7 +34,7 @@ internal static class LimitLowering
         }
     }
 
-    private static async Task RunAloneAsync(DatabaseFiles files, ReplicaStateFile memory)
+    private static async Task RunSingleUserAsync(DatabaseFiles files, ReplicaStateFile stateFile)
     {
         string[] words =
         [
@@ -44,24 +45,24 @@ internal static class LimitLowering
             $"config_file={files.OwnSettings}",
             "postgres",
         ];
-        // After a power cut, the missing file must not look like a start by hand (rule 9).
-        memory.Use(memory.Stored.Used);
-        var said = new StringBuilder();
+        // After a power cut, the missing standby.signal must not look like a start by hand (rule 9).
+        stateFile.Use(stateFile.Stored.Used);
+        var output = new StringBuilder();
         try
         {
             files.Owner.Do(() => File.Delete(files.StandbySignal));
             _ = await new DatabasePrograms(files).RunAsync("postgres", words, Timeout, CancellationToken.None, text =>
-                said.Append(text)
+                output.Append(text)
             );
         }
-        catch (DatabaseException e) when (ServerMessages.Reason(said.ToString().Split('\n')) is { } reason)
+        catch (DatabaseException e) when (ServerMessages.Reason(output.ToString().Split('\n')) is { } reason)
         {
             throw new DatabaseException(reason, e);
         }
         finally
         {
             files.Owner.Store(files.StandbySignal, "");
-            memory.EndPromotion();
+            stateFile.EndPromotion();
         }
     }
 }

@@ -6,16 +6,18 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Proves that a primary uses a new <c>synchronous_standby_names</c> (rule 3). Its processes read the setting
-/// one after the other, and <c>SHOW</c> and <c>pg_stat_replication</c> show it before commits wait.</summary>
+/// <summary>Sets a primary's list of synchronous replicas (<c>synchronous_standby_names</c>), and proves with test
+/// commits that it is in force. Only then may a failover rely on the list (rule 3). PostgreSQL's processes read the
+/// setting one after the other, and <c>SHOW</c> and <c>pg_stat_replication</c> show it before commits wait.</summary>
 internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>With a living replica, the commit that has waited ends within this time.</summary>
+    /// <summary>How long a test commit may wait before its session is ended. A working replica confirms it
+    /// sooner.</summary>
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A reload takes some milliseconds.</summary>
+    /// <summary>Time after which the reload is repeated. A reload takes some milliseconds.</summary>
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A commit that waits for replicas, without any change to the data.</summary>
@@ -23,16 +25,17 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 
     private const string IsWaiting = "select 1 from pg_stat_activity where pid = $1::int and wait_event = 'SyncRep'";
 
-    /// <summary>A sender that has not read the list yet has another priority: 0 without the list, 1 with it, and above
-    /// 1 with the marked list.</summary>
-    private const string Stale = """
+    /// <summary>Finds WAL senders that have not read the list yet, by their priority: 0 outside the list, 1 in it, and
+    /// above 1 in the marked list.</summary>
+    private const string StaleSenders = """
         select 1 from pg_stat_replication where state <> 'backup' and
-          case when application_name = any(string_to_array($1, ',')) then sync_priority < $2::int or ($2 = '1' and sync_priority > 1)
+          case when application_name = any(string_to_array($1, ','))
+          then sync_priority < $2::int or ($2 = '1' and sync_priority > 1)
           else sync_priority > 0 end
         """;
 
     /// <summary>Stores the list and waits until all commits use it.</summary>
-    /// <returns>A position that no commit before this had reached: those after it use the list.</returns>
+    /// <returns>A WAL position after which all commits use the list.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<long> EnforceAsync(
         Postmaster server,
@@ -64,7 +67,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     )
     {
         var reloaded = files.Time.GetTimestamp();
-        while (await session.OneAsync(Stale, cancellationToken, Names(list), $"{priority}") is not null)
+        while (await session.OneAsync(StaleSenders, cancellationToken, Names(list), $"{priority}") is not null)
         {
             await Task.Delay(PollInterval, files.Time, cancellationToken);
             if (files.Time.GetElapsedTime(reloaded) < ReloadTimeout)
@@ -78,7 +81,8 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
         }
     }
 
-    /// <summary>Commits until one of them waits, or until one does not.</summary>
+    /// <summary>Makes test commits until one is seen to wait for replicas or, for an empty list, until one
+    /// completes.</summary>
     private async Task ProveAsync(
         Postmaster server,
         DatabaseSession session,
@@ -121,7 +125,8 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
         return false;
     }
 
-    /// <summary>The commit has changed no data, so it does not matter whether a replica has it.</summary>
+    /// <summary>Ends the session of a test commit that still waits. The commit has changed no data, so it does not
+    /// matter whether a replica has it.</summary>
     private async Task EndAsync(int process, Task commit)
     {
         if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit)

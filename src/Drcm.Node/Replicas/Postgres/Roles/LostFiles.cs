@@ -10,14 +10,15 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
 {
     /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop
     /// of a primary.</summary>
-    /// <param name="mayLackSocket">The clients of a primary still come by TCP.</param>
+    /// <param name="mayLackSocket">Tolerate a missing socket, because the clients of a primary still connect by
+    /// TCP.</param>
     /// <returns>Whether the server was stopped.</returns>
     public async Task<bool> StopsServerAsync(bool mayLackSocket, CancellationToken cancellationToken)
     {
         if (hold.IsOn || own.Server.Running is not { } server)
             return false;
         if (
-            ((mayLackSocket ? null : OfSocket(server)) ?? await OfMemoryAsync(server, cancellationToken))
+            ((mayLackSocket ? null : FindLostSocket(server)) ?? await FindLostMemoryAsync(server, cancellationToken))
             is not { } loss
         )
             return false;
@@ -28,14 +29,14 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
 
     /// <returns>Null: nothing is missing.</returns>
     public async Task<string?> FindAsync(Postmaster server, CancellationToken cancellationToken) =>
-        OfSocket(server) ?? await OfMemoryAsync(server, cancellationToken);
+        FindLostSocket(server) ?? await FindLostMemoryAsync(server, cancellationToken);
 
-    private string? OfSocket(Postmaster server) =>
+    private string? FindLostSocket(Postmaster server) =>
         server.LacksSocket(context.Files) ? $"{server.SocketFile} is gone" : null;
 
-    /// <summary>Whether sessions need the memory depends on the version. So a login decides, which is not worth a line
-    /// in the server's log otherwise.</summary>
-    private async Task<string?> OfMemoryAsync(Postmaster server, CancellationToken cancellationToken)
+    /// <summary>Reports lost shared memory if a login fails for it; whether sessions need it depends on the version.
+    /// The login is tried only after a removal, because it adds a line to the server's log.</summary>
+    private async Task<string?> FindLostMemoryAsync(Postmaster server, CancellationToken cancellationToken)
     {
         if (!server.IsReady || !HasRemovedMemory(server))
             return null;
@@ -50,7 +51,8 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
         }
     }
 
-    /// <summary>A segment of System V always looks deleted. Its removal takes its key away.</summary>
+    /// <summary>Whether shared memory of the server was removed. A System V segment always looks deleted, so its
+    /// removal shows only in a key of 0.</summary>
     private static bool HasRemovedMemory(Postmaster server)
     {
         var maps = BestEffort.Read(() => File.ReadAllText($"/proc/{server.Id}/maps"), "");

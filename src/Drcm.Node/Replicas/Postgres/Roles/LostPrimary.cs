@@ -4,40 +4,41 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds out whether the primary of a replica still runs, although the log has its node as down (rule 5). The
-/// stream does not show that: a receiver notices a lost host only after <c>wal_receiver_timeout</c>.</summary>
+/// <summary>Finds out whether the primary of a replica still runs, although the log has its node as down. While it
+/// runs, the leader refuses to accept a loss of commits (rule 5). The stream does not show that: a receiver notices a
+/// lost host only after <c>wal_receiver_timeout</c>.</summary>
 internal sealed class LostPrimary(ReplicaContext context)
 {
-    /// <summary>Each question is a session on the primary.</summary>
-    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
+    /// <summary>Interval between probes, each of which opens a session on the primary.</summary>
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
 
-    private Task<bool>? _open;
-    private long _askedAt;
+    private Task<bool>? _probe;
+    private long _probedAt;
     private bool _hasAnswered;
 
     /// <summary>At the last call, the log had the primary's node as down, and the primary had not answered.</summary>
-    public bool IsSilent => _open is not null && !_hasAnswered;
+    public bool IsSilent => _probe is not null && !_hasAnswered;
 
-    /// <summary>Returns at once.</summary>
+    /// <summary>Returns the result of the last probe without waiting, and starts the next probe if it is due.</summary>
     /// <returns>See <see cref="ReplicaReport.ReachesLostPrimary"/>.</returns>
-    public bool IsReached(ReplicaOrder? order, OrderProgress progress, ServerFacts? look)
+    public bool IsReached(ReplicaOrder? order, OrderProgress progress, ServerFacts? facts)
     {
-        var isOfInterest = order is Follow follow && look is { IsStreaming: true } && context.IsDown(follow.Primary);
+        var isOfInterest = order is Follow follow && facts is { IsStreaming: true } && context.IsDown(follow.Primary);
         if (!isOfInterest || progress.Followed is not { } primary)
         {
-            (_open, _hasAnswered) = (null, false);
+            (_probe, _hasAnswered) = (null, false);
             return false;
         }
 #pragma warning disable VSTHRD002 // The task is complete.
-        if (_open is { IsCompletedSuccessfully: true } done)
+        if (_probe is { IsCompletedSuccessfully: true } done)
             _hasAnswered = done.Result;
 #pragma warning restore VSTHRD002
-        if (_open is null || (_open.IsCompleted && context.Time.GetElapsedTime(_askedAt) >= AskInterval))
-            (_open, _askedAt) = (AnswersAsync(primary), context.Time.GetTimestamp());
+        if (_probe is null || (_probe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval))
+            (_probe, _probedAt) = (AnswersAsync(primary), context.Time.GetTimestamp());
         return _hasAnswered;
     }
 
-    /// <summary>Ends by the timeout of the login. A refusal is an answer, too.</summary>
+    /// <summary>Whether the primary answers a login before its timeout. A refusal is an answer, too.</summary>
     private async Task<bool> AnswersAsync(PrimaryAddress primary)
     {
         try

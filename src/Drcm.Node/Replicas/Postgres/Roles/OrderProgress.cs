@@ -5,18 +5,19 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>What has been reached for the newest order. Reports name it.</summary>
+/// <summary>How far this node has carried out its newest order. The reports to the leader are built from it.</summary>
 internal sealed record OrderProgress(LogIndex Entry)
 {
-    /// <summary>End of the WAL since the copy receives none (rule 4); null: it may still receive some.</summary>
+    /// <summary>End of the WAL of a replica that has detached for a takeover (rule 4); null: it may still receive
+    /// WAL.</summary>
     public WalEnd? Silent { get; init; }
 
-    /// <summary>Stands for the answers of a <see cref="ClosedReplica"/>; null: nothing is known of one.</summary>
+    /// <summary>The facts about a <see cref="ClosedReplica"/>, which cannot be queried; null: none are known.</summary>
     public ServerFacts? Closed { get; init; }
 
     public bool IsPromoting { get; init; }
 
-    /// <summary>A primary has handed over, and is being stopped.</summary>
+    /// <summary>A primary has sent all its WAL to the target of a switchover, and is being stopped.</summary>
     public bool IsSwitchedOver { get; init; }
 
     /// <summary>The server that a replica follows.</summary>
@@ -25,11 +26,12 @@ internal sealed record OrderProgress(LogIndex Entry)
     /// <summary>The copy is being rewound or replaced.</summary>
     public bool IsReturning { get; init; }
 
-    /// <summary>As in the order.</summary>
+    /// <summary>The newest accepted loss of commits, as in the order.</summary>
     public Promotion? Loss { get; init; }
 
     public SyncList List { get; init; } = SyncList.Nobody;
 
-    /// <summary>End of the WAL since the list is in force (rule 3); null: there is no proof yet.</summary>
+    /// <summary>End of the WAL when the list of synchronous replicas was proven to be in force (rule 3); null: there is
+    /// no proof yet.</summary>
     public long? InForceSince { get; init; }
 }

@@ -7,11 +7,12 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Leaves another database alone that is in the place of the copy, until a person has agreed to its
-/// replacement. Its server keeps running, and its unit stays as it is.</summary>
+/// <summary>Protects an unrelated database that is found in the data directory: refuses orders until an operator has
+/// agreed to its replacement. Its server keeps running, and its systemd unit stays as it is.</summary>
 internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
 {
-    /// <summary>The primary is asked once for each order.</summary>
+    /// <summary>The data and the order of the last refusal, so that the primary is asked only once for each
+    /// order.</summary>
     private (string Data, LogIndex Entry)? _refused;
 
     /// <summary>The directory has data of users, and none of drcm's settings.</summary>
@@ -19,6 +20,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
 
     private bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
+    /// <summary>Asks the primary for its system identifier.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<ulong> SystemOfAsync(
         DatabaseFiles files,
@@ -31,17 +33,18 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         return unchecked((ulong)long.Parse(system!, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Before an order changes anything.</summary>
+    /// <summary>Refuses the order if it would touch another database without consent. Call before the order changes
+    /// anything.</summary>
     /// <exception cref="DatabaseException">The order must not be carried out; it may be repeated.</exception>
     public async Task BeforeOrderAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        // A takeover must not wait for a look at the files of an ordinary copy.
+        // A takeover must not wait for a scan of the files of an ordinary copy.
         if (
             (IsForeign || _refused is not null)
             && !BeginsHere(order)
             && Agreement.NameOf(context.Files) is { } data
             && (IsForeign || _refused == (data, order.Entry))
-            && !HasYes(data)
+            && !HasConsent(data)
         )
         {
             if (_refused == (data, order.Entry) || !ControlFile.Of(context.Files).IsReplica)
@@ -55,7 +58,8 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         (_refused, state.HasOtherDatabase) = (null, false);
     }
 
-    /// <summary>Data with drcm's settings may be those of another cluster, too.</summary>
+    /// <summary>Checks for another database before a base backup. Data with drcm's settings may be those of another
+    /// cluster, too.</summary>
     /// <returns>What becomes of another database; null: these data are none.</returns>
     /// <exception cref="DatabaseException">Nobody has agreed, or the primary does not answer.</exception>
     public async Task<FormerData?> BeforeReplacingAsync(
@@ -64,8 +68,8 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         CancellationToken cancellationToken
     ) =>
         Agreement.NameOf(context.Files) is not { } data || !await IsOtherAsync(primary, cancellationToken) ? null
-        : context.Agreement.For(data) is { } yes
-            ? FormerData.Kept($"they are another database, and {yes.Who} has agreed to their replacement")
+        : context.Agreement.For(data) is { } consent
+            ? FormerData.Kept($"they are another database, and {consent.Who} has agreed to their replacement")
         : throw Refuse(data, order);
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
@@ -73,7 +77,8 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         order is Promote or Serve or SwitchOver
         || (context.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
 
-    /// <summary>A clone has the same identifier, but was a primary without drcm.</summary>
+    /// <summary>Whether the data are another database than the primary's. A clone has the same identifier, but was a
+    /// primary without drcm.</summary>
     private async Task<bool> IsOtherAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         var control = ControlFile.Of(context.Files);
@@ -83,14 +88,14 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
             );
     }
 
-    private bool HasYes(string data)
+    private bool HasConsent(string data)
     {
-        var yes = context.Agreement.For(data);
-        if (yes is not { IsForReinit: true })
-            return yes is not null;
+        var consent = context.Agreement.For(data);
+        if (consent is not { IsForReinit: true })
+            return consent is not null;
         if (!state.IsReplacementAsked)
             return false;
-        context.Agreement.Store(yes with { IsForReinit = false });
+        context.Agreement.Store(consent with { IsForReinit = false });
         return true;
     }
 
@@ -103,7 +108,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
             + (context.Memory.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
             + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {context.Self}; "
             + $"to keep it, take {context.Self} out of the nodes of {name}";
-        // A request with a yes has arrived after the look at it. The next try takes that one.
+        // A request with consent may have arrived since the check. It is left for the next attempt.
         if (order is not Follow || context.Agreement.For(data) is null)
             state.TakeReplacement()?.SetResult(why);
         return new DatabaseException(why);

@@ -7,7 +7,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>The server of a copy between its roles: stops it, and makes it a replica that receives nothing.</summary>
+/// <summary>This node's PostgreSQL server, with the steps that all roles share: stopping it, and detaching it, which
+/// makes it a replica that receives no WAL.</summary>
 internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold hold, WalArchive archive)
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
@@ -40,9 +41,9 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         await Server.StopAtOnceAsync();
     }
 
-    /// <summary>The log counts on drcm's settings, above all on the list of a primary. So <c>ALTER SYSTEM</c> overrides
-    /// them only in maintenance.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Undoes an <c>ALTER SYSTEM</c> that overrides drcm's settings, except in maintenance. The log relies on
+    /// these settings, above all on a primary's list of synchronous replicas.</summary>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public void EndOverrides()
     {
         if (
@@ -52,8 +53,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             Server.Reload();
     }
 
-    /// <summary>A primary stops at once. Then the server runs as a replica that receives nothing, also after a
-    /// restart.</summary>
+    /// <summary>Detaches the server, and returns the end of its WAL. A primary stops at once. Then the server runs as a
+    /// replica that receives nothing, also after a restart.</summary>
     public async Task<WalEnd> ReachSilenceAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         async Task<WalEnd?> ReachAsync(CancellationToken token)
@@ -72,7 +73,7 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         return await ReachSilenceAsync(order, [LockedCatalog.NoSessions], cancellationToken);
     }
 
-    /// <param name="settings">For a start.</param>
+    /// <param name="settings">Extra settings, in case the server has to be started.</param>
     private async Task<WalEnd> ReachSilenceAsync(
         ReplicaOrder order,
         string[] settings,
@@ -95,23 +96,23 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             || await NeedsRestartAsync(cancellationToken)
         )
             await StopAtOnceAsync();
-        var isStartedSilent = Server.Running is null;
-        if (isStartedSilent)
+        var startsDetached = Server.Running is null;
+        if (startsDetached)
         {
             hold.RefuseStart();
-            // Names a WAL disk that is not mounted.
+            // Throws if the WAL disk is not mounted, with a message that names it.
             _ = WalDisk.Of(context.Files);
             Origin.CheckStopped(order);
             archive.NoteStop();
         }
         Settings.WriteDetached(SyncList.Closed);
-        if (isStartedSilent)
+        if (startsDetached)
             await Server.StartAsync(settings, cancellationToken);
         else
             EndOverrides();
         context.Memory.EndPromotion();
         hold.MayStart = false;
-        var isClosed = isStartedSilent && !Running.IsReady;
+        var isClosed = startsDetached && !Running.IsReady;
         if (isClosed && Rewound.IsSet)
             throw new DatabaseException(Incomplete);
         if (!isClosed)
@@ -129,8 +130,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         return end;
     }
 
-    /// <summary>A replica that would not replay all its WAL, or that cannot be asked whether it still receives
-    /// some.</summary>
+    /// <summary>Whether the replica must restart to detach: it would not replay all its WAL, or cannot be asked whether
+    /// it still receives some.</summary>
     private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
     {
         if (await Closed.IsClosedAsync(cancellationToken))

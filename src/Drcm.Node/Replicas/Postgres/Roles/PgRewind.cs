@@ -5,27 +5,29 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Takes back what a former primary has written alone, with <c>pg_rewind</c>. The server must be stopped, as a
-/// replica and not by a crash.</summary>
+/// <summary>Runs <c>pg_rewind</c>, which undoes the changes in this node's data that the new primary lacks. The server
+/// must be stopped, as a replica and not by a crash.</summary>
 internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
 {
-    /// <summary>Clients whose commits lack a replica do not leave.</summary>
-    private const string Stuck = """
+    /// <summary>Finds a commit that has waited 5 s for a synchronous replica. Such clients do not free their
+    /// connections.</summary>
+    private const string StuckCommitQuery = """
         select 1 from pg_stat_activity where wait_event = 'SyncRep' and query_start < now() - interval '5 s' limit 1
         """;
 
-    /// <summary>Reading all changed blocks of a large database over the network.</summary>
+    /// <summary>Time to read all changed blocks of a large database over the network.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(24);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly LocalSettings _settings = new(files, folders);
 
-    /// <summary>pg_rewind deletes all that the primary lacks, also on other disks.</summary>
-    /// <returns>Null: it would delete none of the site's files.</returns>
+    /// <summary>Why a rewind would harm the administrator's files. pg_rewind deletes all that the primary lacks, also
+    /// on other disks.</summary>
+    /// <returns>Null: it would delete none of the administrator's files.</returns>
     /// <exception cref="DatabaseException">The WAL is missing.</exception>
     public static string? WhyNotSafe(DatabaseFiles files) =>
-        OfTablespaces(files)
+        WhyTablespacesNotSafe(files)
         ?? new UserFiles(files).WhyNotSaved()
         ?? (
             WalDisk.Of(files)?.UserFile is { } entry
@@ -33,7 +35,7 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
                 : null
         );
 
-    /// <summary>Whether a rewind is safe. If it is not, a new copy is possible.</summary>
+    /// <summary>Whether a rewind is safe. If it is not, a base backup is possible.</summary>
     /// <exception cref="DatabaseException">Neither is possible.</exception>
     public static bool IsChosen(DatabaseFiles files) =>
         WhyNotSafe(files) switch
@@ -43,7 +45,7 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
             var why => throw new DatabaseException(why),
         };
 
-    /// <summary>Whether there is a place for each tablespace that was created while the copy was away, and
+    /// <summary>Whether there is a place for each tablespace that was created while the replica was away, and
     /// <c>pg_rewind</c> will get its session. A base backup needs none.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<bool> IsPossibleAsync(
@@ -53,16 +55,16 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
     )
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
-        if (session is SenderSession && await session.OneAsync(Stuck, cancellationToken) is not null)
+        if (session is SenderSession && await session.OneAsync(StuckCommitQuery, cancellationToken) is not null)
             return false;
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
     }
 
-    /// <summary>Waits until the primary is ready for it.</summary>
+    /// <summary>Waits until the primary is ready for the rewind.</summary>
     /// <param name="fork">Where the primary has left the history of this copy.</param>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public Task PrepareAsync(PrimaryAddress primary, WalEnd fork, CancellationToken cancellationToken) =>
-        CheckpointAsync(primary, fork.Timeline, cancellationToken);
+        WaitForCheckpointAsync(primary, fork.Timeline, cancellationToken);
 
     /// <exception cref="DatabaseException">The data may be damaged: it needs a base backup.</exception>
     public async Task RunAsync(PrimaryAddress primary, CancellationToken cancellationToken)
@@ -87,8 +89,9 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
         _settings.Restore();
     }
 
-    /// <summary>The location of a tablespace may have other files, such as those of another major version.</summary>
-    private static string? OfTablespaces(DatabaseFiles files) =>
+    /// <summary>Why a rewind would delete files beside a tablespace; null: it would not. The location of a tablespace
+    /// may have other files, such as those of another major version.</summary>
+    private static string? WhyTablespacesNotSafe(DatabaseFiles files) =>
         files.Owner.Read(() =>
             Directory
                 .GetDirectories(Path.Combine(files.Data, "pg_tblspc"))
@@ -101,9 +104,9 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
             ? $"a rewind would delete {other}; move it out of the directory of the tablespace"
             : null;
 
-    /// <summary>Before the first checkpoint after its promotion, pg_rewind reads the former timeline of the primary. It
-    /// then reports that nothing has to be rewound.</summary>
-    private async Task CheckpointAsync(PrimaryAddress primary, int old, CancellationToken cancellationToken)
+    /// <summary>Waits for the primary's first checkpoint after its promotion. Before that, pg_rewind reads the former
+    /// timeline, and reports that nothing has to be rewound.</summary>
+    private async Task WaitForCheckpointAsync(PrimaryAddress primary, int old, CancellationToken cancellationToken)
     {
         await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
         while (

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Carries out the orders for a primary: to become one, to serve, and to hand over.</summary>
+/// <summary>Carries out the orders for a primary: to be promoted, to serve with a list of synchronous replicas, and to
+/// stop for a switchover.</summary>
 internal sealed class PrimaryOrders(
     ReplicaContext context,
     LocalSession local,
@@ -15,22 +16,26 @@ internal sealed class PrimaryOrders(
     WorkState state
 )
 {
-    /// <summary>Enough for the next primary to start.</summary>
+    /// <summary>How long the former primary stays stopped after a switchover: enough for the next primary to
+    /// start.</summary>
     private static readonly TimeSpan SwitchoverPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A server with much memory takes longer to end. Then the takeover begins meanwhile.</summary>
+    /// <summary>How long the report of a switchover waits for the server to end. A server with much memory takes longer
+    /// to end. Then the takeover begins meanwhile.</summary>
     internal static readonly TimeSpan PortTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>After a promotion has failed, the other copies answer first.</summary>
+    /// <summary>How long this replica waits after a failed promotion, so that the others answer first.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
 
-    /// <summary>A list is usually in force within milliseconds.</summary>
+    /// <summary>Time after which an unproven list is reported as a problem. A list is usually in force within
+    /// milliseconds.</summary>
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
     private readonly FormerServer _former = new(context);
     private Serve? _unproven;
 
-    /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
+    /// <summary>Promotes the server, at most once for each entry of the log. It cannot be cancelled, because PostgreSQL
+    /// does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
     {
         if (context.Memory.Stored.Used == order.Entry)
@@ -76,15 +81,15 @@ internal sealed class PrimaryOrders(
     public async Task SwitchOverAsync(SwitchOver order, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
-        // The replicas report that only at their next look.
+        // The replicas would report a locked login only at their next check.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why)
             throw new DatabaseException(why);
-        var handover = new PrimarySwitchover(session, own.Running.Id, order.To)
+        var switchover = new PrimarySwitchover(session, own.Running.Id, order.To)
         {
             Commands = context.Moves,
             Time = context.Time,
         };
-        await handover.PrepareAsync(cancellationToken);
+        await switchover.PrepareAsync(cancellationToken);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortTimeout, context.Time, CancellationToken.None));
         state.Progress = state.Progress with { IsSwitchedOver = true };
@@ -100,7 +105,7 @@ internal sealed class PrimaryOrders(
             throw new DatabaseException(state.FailedPromotion ?? "PostgreSQL is no primary");
         (state.Pause, state.FailedPromotion, state.RecentPromotionFailure.Reason) = (null, null, null);
         state.ClearOrderProblems();
-        // A daemon that was killed during the promotion has not put the file back.
+        // A daemon that was killed during the promotion has not put standby.signal back.
         if (own.Origin.LacksSignal)
             own.Server.StartsAsReplica();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
@@ -133,13 +138,13 @@ internal sealed class PrimaryOrders(
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
         context.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
-        var look = await ServerFacts.TakeAsync(session, null, context.Receiver, cancellationToken);
-        if (look.CheckpointTimeline < look.End.Timeline)
+        var facts = await ServerFacts.TakeAsync(session, null, context.Receiver, cancellationToken);
+        if (facts.CheckpointTimeline < facts.End.Timeline)
             await session.AskAsync("checkpoint", cancellationToken);
     }
 
-    /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a replica that is
-    /// gone.</summary>
+    /// <summary>Gets the session. If the server refuses drcm, it still gets the list. Otherwise commits would wait for
+    /// a replica that is gone.</summary>
     private async Task<DatabaseSession> SessionOrUnprovenListAsync(Serve order, CancellationToken cancellationToken)
     {
         try

@@ -5,33 +5,36 @@ using Drcm.Node.Replicas.Postgres.Server;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Prepares a primary to be stopped, so that a replica has all its WAL and writes pause only for a
-/// moment.</summary>
-/// <param name="session">On the primary.</param>
+/// <summary>Prepares a primary to be stopped for a switchover: waits until the target has nearly caught up, ends the
+/// sessions of clients, and waits until the target has all WAL. Writes pause only for a moment.</summary>
+/// <param name="session">A session on the primary.</param>
 /// <param name="server">Main process of the primary, which starts the sessions of clients.</param>
-/// <param name="to">Name of the replica's copy.</param>
+/// <param name="to">Name of the target's copy, which is its <c>application_name</c>.</param>
 internal sealed class PrimarySwitchover(DatabaseSession session, int server, string to)
 {
-    /// <summary>A replica receives and replays this much within a few milliseconds.</summary>
+    /// <summary>The replication lag below which sessions are ended. A replica receives and replays this much within a
+    /// few milliseconds.</summary>
     private const int NearBytes = 1 << 20;
 
-    /// <summary>Sessions of clients end only if the replica gets the rest within this time.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(200);
+    /// <summary>Time for the target to receive the remaining WAL while clients are locked out. After it, the attempt
+    /// fails.</summary>
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The sessions of clients have ended in vain, so they get some time before the next try.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+    /// <summary>The pause after a failed attempt, in which clients can work again.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
-    /// <summary>The stop would end the archive's command in the middle of a file. An archive that lags does not hold up
-    /// the move.</summary>
+    /// <summary>How long to wait for the WAL archive. The stop would end the archive's command in the middle of a file.
+    /// An archive that lags does not hold up the switchover.</summary>
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan NearInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
-    private const int LooksPerEnd = 10;
+    private const int PollsPerRound = 10;
 
     private const string IsNear = """
         select 1 from pg_stat_replication where application_name = $1 and state = 'streaming'
-          and pg_wal_lsn_diff(pg_current_wal_flush_lsn(), flush_lsn) < $2::int and pg_wal_lsn_diff(flush_lsn, replay_lsn) < $2::int
+          and pg_wal_lsn_diff(pg_current_wal_flush_lsn(), flush_lsn) < $2::int
+          and pg_wal_lsn_diff(flush_lsn, replay_lsn) < $2::int
         """;
 
     private const string IsArchiving =
@@ -43,21 +46,22 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         where application_name = $1 and state = 'streaming' and flush_lsn >= pg_current_wal_insert_lsn()
         """;
 
-    /// <summary>A commit that waits for replicas is left to them: ended, it would show a row that may be
-    /// lost.</summary>
-    private const string End = """
+    /// <summary>Ends the sessions of clients and autovacuum. Spares those that wait for synchronous replicas: ending
+    /// one would make a commit visible that may be lost.</summary>
+    private const string TerminateSessions = """
         select count(pg_terminate_backend(pid)) from pg_stat_activity
-        where backend_type in ('client backend', 'autovacuum worker') and application_name <> $1 and wait_event is distinct from 'SyncRep'
+        where backend_type in ('client backend', 'autovacuum worker') and application_name <> $1
+          and wait_event is distinct from 'SyncRep'
         """;
 
-    /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s
-    /// later.</summary>
+    /// <summary>An empty commit that flushes the WAL. PostgreSQL sends only flushed WAL, and flushes the last records
+    /// of ended sessions up to 0.2 s later.</summary>
     private const string Flush =
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Null: nothing runs around the end of the sessions.</summary>
+    /// <summary>The commands that run before and after the sessions are ended; null: none.</summary>
     public MoveCommands? Commands { get; init; }
 
     /// <summary>Returns when the replica has all WAL, and the sessions of clients were told to end.
@@ -79,11 +83,12 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
                 await Task.Delay(NearInterval, Time, cancellationToken);
             if (await TryAsync(cancellationToken))
                 return;
-            await Task.Delay(Pause, Time, cancellationToken);
+            await Task.Delay(RetryPause, Time, cancellationToken);
         }
     }
 
-    /// <summary>Clients that <c>before_move</c> has paused work again until the next try.</summary>
+    /// <summary>Makes one attempt. If it fails, clients that <c>before_move</c> has paused work again until the next
+    /// one.</summary>
     private async Task<bool> TryAsync(CancellationToken cancellationToken)
     {
         var isDone = false;
@@ -104,21 +109,21 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     {
         var begun = Time.GetTimestamp();
         var (isDone, hasAll) = (false, false);
-        // A client that comes back at once could write a row that only another replica has. Then that one would have to
-        // take over.
+        // Halt the postmaster. A client that reconnects at once could make a commit that only another replica has,
+        // which would then have to take over.
         _ = Posix.Kill(server, DatabaseServer.Halt);
         try
         {
-            while (!isDone && Time.GetElapsedTime(begun) < Timeout)
+            while (!isDone && Time.GetElapsedTime(begun) < CatchUpTimeout)
             {
-                _ = await session.AskAsync(End, cancellationToken, DatabaseSession.Name);
+                _ = await session.AskAsync(TerminateSessions, cancellationToken, DatabaseSession.Name);
                 _ = await session.AskAsync(Flush, cancellationToken);
-                for (var look = 0; !isDone && look < LooksPerEnd; look++)
+                for (var poll = 0; !isDone && poll < PollsPerRound; poll++)
                 {
                     await Task.Delay(PollInterval, Time, cancellationToken);
                     hasAll = await session.OneAsync(HasAll, cancellationToken, to) is not null;
                     // The server may have started a session in its last moment.
-                    isDone = hasAll && await session.OneAsync(End, cancellationToken, DatabaseSession.Name) == "0";
+                    isDone = hasAll && await session.OneAsync(TerminateSessions, cancellationToken, DatabaseSession.Name) == "0";
                 }
             }
             // Some sessions do not end, such as a parallel query, which waits for the halted server.

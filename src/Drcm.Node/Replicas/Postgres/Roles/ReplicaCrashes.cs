@@ -1,11 +1,12 @@
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Counts the ends of a replica that drcm has not caused. The server is back within a second, so no other
-/// problem lasts long enough to be shown.</summary>
+/// <summary>Counts the crashes of a replica, so that the status shows a crash loop. The server is back within a second,
+/// so no other problem lasts long enough to be shown.</summary>
 /// <param name="log">Path of the server's log.</param>
 internal sealed class ReplicaCrashes(TimeProvider time, string log)
 {
-    /// <summary>Fewer are no pattern. A resource leaves its node after as many failures.</summary>
+    /// <summary>The number of crashes that counts as a problem. A resource leaves its node after as many
+    /// failures.</summary>
     public const int CountMin = 3;
 
     /// <summary>Crashes are forgotten after this time without a new one, like the failures of a resource.</summary>
@@ -14,7 +15,7 @@ internal sealed class ReplicaCrashes(TimeProvider time, string log)
     private int _count;
     private long _at;
 
-    /// <summary>Null: the replica does not crash again and again.</summary>
+    /// <summary>The text for the status; null: the replica does not crash repeatedly.</summary>
     public string? Problem =>
         Recent < CountMin ? null : $"PostgreSQL keeps ending unexpectedly, and drcm restarts it; see {log}";
 

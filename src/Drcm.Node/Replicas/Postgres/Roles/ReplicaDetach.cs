@@ -5,17 +5,18 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Ends the WAL receiver of a replica, and finds the end of its WAL (rule 4). The settings must name no
-/// primary.</summary>
+/// <summary>Detaches a replica: ends its WAL receiver, and finds the end of its WAL. A takeover compares these ends, so
+/// the replica must confirm no commit afterwards (rule 4). The settings must already name no primary.</summary>
 internal sealed class ReplicaDetach(DatabaseFiles files)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>A reload takes some milliseconds.</summary>
+    /// <summary>Time after which a reload counts as ignored. A reload takes some milliseconds.</summary>
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary><c>pg_stat_wal_receiver</c> is empty while a receiver connects, but its process is there. A
-    /// promotion would wait for the process that copies slots, which may wait for the lost primary.</summary>
+    /// <summary>Reads the state of replication, with the processes that have to end. <c>pg_stat_wal_receiver</c> is
+    /// empty while a receiver connects, but its process is there. A promotion would wait for the process that copies
+    /// slots, which may wait for the lost primary.</summary>
     private const string Question = """
         select (select string_agg(pid::text, ' ') from pg_stat_activity
             where backend_type in ('walreceiver', 'slotsync worker')),
@@ -47,21 +48,22 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
             // The process that replays WAL ends the receiver, but not while it waits for a query.
             foreach (var receiver in before.Receivers)
                 Postmaster.EndProcess(files, receiver);
-            if (before.IsSilent)
+            if (before.IsDetached)
             {
-                var (end, isFromFiles) = await EndAsync(server, cancellationToken);
+                var (end, isFromFiles) = await FindWalEndAsync(server, cancellationToken);
                 // A receiver that was requested before this new session was accepted has a process by now.
                 var after = await ReadReceiverAsync(session, cancellationToken);
-                if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end)))
+                if (after.IsDetached && after.Received == before.Received && (isFromFiles || before.IsComplete(end)))
                     return end;
             }
             await Task.Delay(PollInterval, files.Time, cancellationToken);
         }
     }
 
-    /// <summary>Backups may have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has
-    /// flushed at its end.</summary>
-    private async Task<(WalEnd End, bool IsFromFiles)> EndAsync(Postmaster server, CancellationToken cancellationToken)
+    /// <summary>Asks for the end of the WAL on a replication connection, or else reads it from the files. Backups may
+    /// have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has flushed at its
+    /// end.</summary>
+    private async Task<(WalEnd End, bool IsFromFiles)> FindWalEndAsync(Postmaster server, CancellationToken cancellationToken)
     {
         try
         {
@@ -94,7 +96,7 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
     /// <param name="Startup">What the process that replays WAL waits for.</param>
     private sealed record Receiver(int[] Receivers, string? Primary, long? Received, string? Startup)
     {
-        public bool IsSilent =>
+        public bool IsDetached =>
             Receivers is [] && Primary is "" && Startup is not ("RecoveryWalStream" or "WalReceiverExit");
 
         /// <summary>PostgreSQL leaves out received WAL after a restart, and while a new timeline is not replayed

@@ -5,10 +5,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Makes a replica the primary.</summary>
+/// <summary>Promotes a replica, with its list of synchronous replicas already set. Ends the sessions that would delay
+/// the promotion or keep writers out.</summary>
 internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
 {
-    /// <summary>A condition for the row of the startup process in <c>pg_stat_activity</c>.</summary>
+    /// <summary>The SQL condition that the replay waits for a query, for the row of the startup process in
+    /// <c>pg_stat_activity</c>.</summary>
     public const string WaitsForQuery =
         "wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin')";
 
@@ -16,21 +18,23 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
 
     /// <summary>Ends the sessions of clients if replay waits for one of their queries. Otherwise it could wait for
     /// <c>max_standby_streaming_delay</c>, by default 30 s.</summary>
-    private const string Question = $"""
+    private const string FreeReplayQuery = $"""
         select pg_is_in_recovery(), (select count(pg_terminate_backend(c.pid)) from pg_stat_activity c
           where c.backend_type = 'client backend' and c.application_name <> $1
           and exists (select from pg_stat_activity where backend_type = 'startup' and ({WaitsForQuery})))
         """;
 
-    /// <summary>Sessions outlast a promotion. If readers have all of them, no writer would get one.</summary>
+    /// <summary>Ends the sessions of clients if they use all connections. Sessions outlast a promotion, so no writer
+    /// would get one.</summary>
     private const string MakeRoom = """
         with client as (select * from pg_stat_activity where backend_type = 'client backend')
         select pg_terminate_backend(pid) from client where application_name <> $1
-          and (select count(*) from client) >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+          and (select count(*) from client)
+            >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
         """;
 
-    /// <summary>Returns when the server accepts writing sessions. It acknowledges their commits as the list
-    /// says.</summary>
+    /// <summary>Promotes the server, and returns when it accepts writing sessions. It acknowledges their commits as the
+    /// list says.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task RunAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
     {
@@ -45,7 +49,7 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
     /// <returns>Whether the server is a primary.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<bool> FreeReplayAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        await session.OneAsync(Question, cancellationToken, DatabaseSession.Name) == "f";
+        await session.OneAsync(FreeReplayQuery, cancellationToken, DatabaseSession.Name) == "f";
 
     /// <summary>Promotes a server that accepts no session yet.</summary>
     /// <exception cref="DatabaseException">The server has ended.</exception>

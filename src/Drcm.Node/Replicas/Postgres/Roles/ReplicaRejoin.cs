@@ -7,7 +7,8 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Makes a copy that has WAL of its own one that can follow the primary.</summary>
+/// <summary>Makes this node's data fit to follow the primary, with <c>pg_rewind</c> or a base backup.
+/// <see cref="RejoinRule"/> chooses between them.</summary>
 /// <param name="progress">Receives the part of a base backup that has been copied: 0 to 1.</param>
 internal sealed class ReplicaRejoin(
     ReplicaContext context,
@@ -29,7 +30,8 @@ internal sealed class ReplicaRejoin(
     /// up.</summary>
     public bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
-    /// <summary>The data is new. It starts only with the primary.</summary>
+    /// <summary>The data come from a backup or a rewind, and have not been started yet. They start only with the
+    /// primary.</summary>
     public bool IsNew => server.Running is null && File.Exists(context.Files.BackupLabel);
 
     /// <summary>Whether the data is a replica of that server, so that it need not be copied. A clone of another host
@@ -41,7 +43,7 @@ internal sealed class ReplicaRejoin(
 
     /// <summary>Rewinds a copy whose acknowledged commits the primary has. The server is stopped afterwards.</summary>
     /// <param name="end">End of its WAL.</param>
-    /// <param name="evidence">A clause that says so.</param>
+    /// <param name="evidence">A clause that says why the primary is known to have these commits.</param>
     /// <returns>False: it has to be replaced instead.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task<bool> RewindAsync(
@@ -80,7 +82,8 @@ internal sealed class ReplicaRejoin(
         }
     }
 
-    /// <summary>Replaces all data by that of the primary. It is another copy then (rule 7).</summary>
+    /// <summary>Replaces all data with a base backup of the primary. The copy gets a new name, so that what the former
+    /// one has confirmed does not count for it (rule 7).</summary>
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
     public async Task ReplaceAsync(PrimaryAddress primary, FormerData former, CancellationToken cancellationToken)
     {
@@ -96,6 +99,6 @@ internal sealed class ReplicaRejoin(
         context.Agreement.Forget();
     }
 
-    /// <summary>The copy streams, so the data before it is not needed any more.</summary>
+    /// <summary>Removes the former data that are not kept. Call when the replica streams.</summary>
     public void Complete() => _backup.RemoveOld();
 }

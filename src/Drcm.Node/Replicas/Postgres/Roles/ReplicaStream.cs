@@ -11,7 +11,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A receiver tries to connect ten times a second.</summary>
+    /// <summary>Interval at which the primary is asked why no WAL arrives. A receiver tries to connect ten times a
+    /// second.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
@@ -22,9 +23,9 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')
         """;
 
-    /// <summary>The segments between the position and the end of the WAL that no timeline has. An older one may still
-    /// wait for the archive.</summary>
-    private const string IsGone = """
+    /// <summary>Finds a segment between the position and the end of the WAL that the primary has on no timeline. The
+    /// oldest segment proves nothing, because it may still wait for the archive.</summary>
+    private const string MissingSegmentQuery = """
         with segment as (select pg_size_bytes(current_setting('wal_segment_size')) as size)
         select generate_series(div($1::pg_lsn - '0/0', size), div(pg_current_wal_lsn() - '0/1', size)) from segment
         except
@@ -46,7 +47,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// <exception cref="DatabaseException">It did not start.</exception>
     public async Task StartAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
     {
-        Write(primary);
+        WriteSettings(primary);
         await AskForSlotAsync(primary, ReplicaSlots.PrepareAsync, cancellationToken);
         var start = server.StartAsync(cancellationToken);
         // The primary removes a slot that stays unused while a slow start replays its own WAL.
@@ -55,17 +56,17 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         await start;
     }
 
-    /// <summary>Has the server follow that primary.</summary>
+    /// <summary>Points the running server at that primary.</summary>
     public async Task ConnectAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
     {
-        Write(primary);
+        WriteSettings(primary);
         await AskForSlotAsync(primary, ReplicaSlots.PrepareAsync, cancellationToken);
         server.Reload();
     }
 
-    /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells
-    /// what it receives.</summary>
-    /// <returns>False: the primary has removed WAL that the copy needs.</returns>
+    /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary is
+    /// asked what the replica receives.</summary>
+    /// <returns>False: the primary has removed WAL that the replica needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
     public async Task<bool> OpenAsync(
         PrimaryAddress primary,
@@ -74,7 +75,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         CancellationToken cancellationToken
     )
     {
-        var (asked, receipt) = (context.Time.GetTimestamp(), new ClosedReplicaStream(context, own, state));
+        var (asked, closedStream) = (context.Time.GetTimestamp(), new ClosedReplicaStream(context, own, state));
         while (!own.Running.IsReady)
         {
             // A smart shutdown waits for drcm's session, which is closed when the order is repeated.
@@ -83,14 +84,14 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
             await Task.Delay(PollInterval, context.Time, cancellationToken);
             if (context.Time.GetElapsedTime(asked) < AskInterval)
                 continue;
-            var isGone = await IsGoneAsync(
+            var isWalRemoved = await IsWalRemovedAsync(
                 primary,
-                session => receipt.NeededAsync(session, cancellationToken),
+                session => closedStream.NeededAsync(session, cancellationToken),
                 state.WaitsFor,
                 cancellationToken
             );
-            receipt.Report();
-            if (isGone)
+            closedStream.Report();
+            if (isWalRemoved)
                 return false;
             asked = context.Time.GetTimestamp();
         }
@@ -99,7 +100,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     /// <summary>Waits until the replica receives WAL.</summary>
     /// <param name="tell">Receives why it does not, and what helps.</param>
-    /// <returns>False: the primary has removed WAL that the copy needs.</returns>
+    /// <returns>False: the primary has removed WAL that the replica needs.</returns>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
     public async Task<bool> ReachAsync(
         PrimaryAddress primary,
@@ -123,7 +124,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
                 var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
                 if (
                     position is not null
-                    && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)
+                    && await IsWalRemovedAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)
                 )
                     return false;
                 asked = context.Time.GetTimestamp();
@@ -132,8 +133,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
     }
 
-    /// <summary>A replica that somebody promotes would put its timeline into the archive, and restores follow the
-    /// newest one.</summary>
+    /// <summary>Switches off the replica's archive command or library. A replica that somebody promotes would put its
+    /// timeline into the archive, and restores follow the newest one.</summary>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
     public async Task KeepFromArchiveAsync(
         PrimaryAddress primary,
@@ -147,7 +148,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
 
-    private void Write(PrimaryAddress primary)
+    private void WriteSettings(PrimaryAddress primary)
     {
         context.Memory.TakePlainName();
         if (context.LacksSlot)
@@ -170,14 +171,14 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            // It is repeated until the replica receives, and says why it does not. The next step notices a
-            // cancellation.
+            // The request is repeated until the replica streams, and that loop reports the reason. The next step
+            // notices a cancellation.
         }
     }
 
     /// <param name="needed">Gives the position at which the replica waits; null: it does not.</param>
     /// <returns>Whether the primary has removed the WAL at that position.</returns>
-    private async Task<bool> IsGoneAsync(
+    private async Task<bool> IsWalRemovedAsync(
         PrimaryAddress primary,
         Func<ISqlSession, Task<long?>> needed,
         Action<string> tell,
@@ -191,7 +192,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
                 return false;
             if (Slot.Length > 0)
                 await ReplicaSlots.PrepareAsync(session, Slot, cancellationToken);
-            if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null)
+            if (await session.OneAsync(MissingSegmentQuery, cancellationToken, WalText.Of(position)) is not null)
                 return true;
             tell(
                 $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; "

@@ -7,10 +7,10 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>What a running server shows about its WAL.</summary>
+/// <summary>The role and the WAL positions of a running server, as one poll finds them.</summary>
 /// <param name="End">End of the WAL on its disk; default: a replica that does not stream does not show it.</param>
 /// <param name="Known">End of a record on its disk, see <see cref="StoredReplica"/>.</param>
-/// <param name="IsStreaming">It receives WAL from that server.</param>
+/// <param name="IsStreaming">It receives WAL from the primary that it has to follow.</param>
 /// <param name="Replayed">End of the WAL that queries see.</param>
 /// <param name="PrimaryEnd">End of the WAL of the server that a replica receives from; null: it receives none.</param>
 internal sealed record ServerFacts(
@@ -22,24 +22,25 @@ internal sealed record ServerFacts(
     long? PrimaryEnd
 )
 {
-    private const string Primary = """
+    private const string PrimaryQuery = """
         select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
           timeline_id, checkpoint_lsn, false, pg_current_wal_flush_lsn(), null, null
         from pg_control_checkpoint() where not pg_is_in_recovery()
         """;
 
-    /// <summary>A receiver also shows <c>streaming</c> while it hangs. The last column is for
+    /// <summary>The query for a replica. A receiver also shows <c>streaming</c> while it hangs. The last column is for
     /// <see cref="IdleReceiver"/>.</summary>
-    private const string Standby = """
+    private const string ReplicaQuery = """
         select received_tli, flushed_lsn, timeline_id, pg_last_wal_replay_lsn(),
           status = 'streaming' and sender_host = $1 and sender_port = $2::int
-            and (current_setting('wal_receiver_timeout') = '0' or last_msg_receipt_time > clock_timestamp() - 2 * current_setting('wal_receiver_timeout')::interval),
+            and (current_setting('wal_receiver_timeout') = '0'
+              or last_msg_receipt_time > clock_timestamp() - 2 * current_setting('wal_receiver_timeout')::interval),
           pg_last_wal_replay_lsn(), latest_end_lsn, case when written_lsn is null then pid end
         from pg_control_checkpoint() left join (pg_stat_wal_receiver r join pg_stat_activity a using (pid)) on true
         where pg_is_in_recovery()
         """;
 
-    private const string Senders = """
+    private const string SendersQuery = """
         select application_name, flush_lsn, state = 'streaming', sync_priority > 0
         from pg_stat_replication where flush_lsn is not null
         """;
@@ -47,7 +48,7 @@ internal sealed record ServerFacts(
     /// <summary>A primary: timeline of its last checkpoint.</summary>
     public int CheckpointTimeline { get; private init; }
 
-    /// <summary>Of a <see cref="ClosedReplica"/>, which shows nothing itself.</summary>
+    /// <summary>The facts about a <see cref="ClosedReplica"/>, which cannot be queried.</summary>
     public static ServerFacts OfClosed(WalEnd end) =>
         new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
 
@@ -63,8 +64,8 @@ internal sealed record ServerFacts(
         var isPrimary = await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f";
         var asked = MonotonicClock.Now;
         var rows = isPrimary
-            ? await session.AskAsync(Primary, cancellationToken)
-            : await session.AskAsync(Standby, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
+            ? await session.AskAsync(PrimaryQuery, cancellationToken)
+            : await session.AskAsync(ReplicaQuery, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
         var facts = rows
             is [
                 [
@@ -87,7 +88,7 @@ internal sealed record ServerFacts(
                 WalText.Position(primaryEnd)
             )
             : throw new DatabaseException("PostgreSQL changes its role");
-        // A crash takes a record that is flushed in part, and that must not look like a set-back (rule 11).
+        // A crash drops a partly flushed record, and that must not look like data that were set back (rule 11).
         return !isPrimary
             ? facts
             : facts with
@@ -97,15 +98,15 @@ internal sealed record ServerFacts(
             };
     }
 
-    /// <returns>For each connection of a replica: its name, the end of the WAL on its disk, and whether it has caught
-    /// up.</returns>
+    /// <returns>For each connection of a replica: its name, the end of the WAL on its disk, whether it has caught up,
+    /// and whether it is listed as a synchronous replica.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> ReplicasAsync(
         DatabaseSession session,
         CancellationToken cancellationToken
     ) =>
         [
-            .. from row in await session.AskAsync(Senders, cancellationToken)
+            .. from row in await session.AskAsync(SendersQuery, cancellationToken)
             select (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t", row[3] == "t"),
         ];
 

@@ -9,19 +9,20 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Looks after a copy that has carried out its order: others may change settings, roles, files and
-/// keys.</summary>
+/// <summary>The periodic work on a server that has carried out its order: maintains access rules, replication slots and
+/// the WAL archive, compares a replica with its primary, and finds problems. Others may change settings, roles, files
+/// and keys at any time.</summary>
 internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 {
-    /// <summary>Each comparison is a session on the primary.</summary>
+    /// <summary>Interval between comparisons, each of which opens a session on the primary.</summary>
     private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
 
     private readonly DatabaseSettings _settings = new(context.Files, context.Nodes, context.Settings, context.Tls);
-    private readonly ReplicaComparison _likeness = new(context);
+    private readonly ReplicaComparison _comparison = new(context);
     private readonly ReplicaSlots _slots = new();
     private readonly UnappliedCommits _unapplied = new(context);
     private (long At, bool IsPrimary, ReplicaSettings Own, ReplicaSettings? OfPrimary, TlsDemand? Tls)? _compared;
-    private string? _closed;
+    private string? _whyClosed;
     private (int Reloads, LogIndex? Entry) _basis;
     private bool _isMasked;
 
@@ -59,6 +60,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         return why is null ? null : $"changes of pg_hba.conf have no effect: {why.TrimEnd('.')}";
     }
 
+    /// <summary>Makes sure that the primary has the role with which the other nodes log in.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
@@ -68,7 +70,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 
     /// <returns>What has to be corrected, each with its remedy.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task<ReplicaProblem[]> RunAsync(
         ReplicaOrder order,
         DatabaseSession session,
@@ -96,13 +98,13 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         if (order is Serve or Follow)
         {
             await CompareAsync(order, session, cancellationToken);
-            var differing = ReplicaSettings.ListOf(order is Follow ? _likeness.Differing : []);
+            var differing = ReplicaSettings.ListOf(order is Follow ? _comparison.Differing : []);
             var settings = Shared.Report with { Differing = differing };
             Settings = settings == ReplicaSettings.None ? null : settings;
-            await MaskAsync(cancellationToken);
+            await MaskUnitAsync(cancellationToken);
         }
         var problems = await FindProblemsAsync(order, session, cancellationToken);
-        var ofTls = _likeness.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
+        var ofTls = _comparison.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
         Effects = problems.AllEffects() | ofTls;
         return problems;
     }
@@ -130,7 +132,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
             .. AsProblems(ProblemCode.Tls, [await TlsFiles.FindAsync(session, cancellationToken)]),
             .. ofSettings,
             .. AsProblems(ProblemCode.ReplicationSlots, [.. await UnusedSlots.FindAsync(session, cancellationToken)]),
-            .. AsProblems(ProblemCode.Logins, [_closed]),
+            .. AsProblems(ProblemCode.Logins, [_whyClosed]),
             .. order is Serve ? await FindProblemsOfPrimaryAsync(session, cancellationToken) : [],
         ];
     }
@@ -144,14 +146,14 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
             ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>While the list is closed, waiting commits may take all sessions. A replica could not make its slot
-    /// then, so the primary does.</summary>
+    /// <summary>Removes unused slots, and creates the replicas' slots while the list is closed, so that all commits
+    /// wait. These commits may take all sessions, and a replica could not create its slot then.</summary>
     private async Task KeepSlotsAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (list == SyncList.Closed)
         {
-            var heard = await context.ReplicaReports().WaitAsync(cancellationToken);
-            var replicas = heard
+            var reports = await context.ReplicaReports().WaitAsync(cancellationToken);
+            var replicas = reports
                 .Where(c => c.Role != ReplicaRole.Primary)
                 .Select(c => c.Copy)
                 .Where(ReplicaName.HasSlot);
@@ -175,8 +177,9 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
             .. AsProblems(ProblemCode.ReplayStalled, [await _unapplied.FindAsync(session, cancellationToken)]),
         ];
 
-    /// <summary>A server that was stopped when the database began has not told its unit.</summary>
-    private async Task MaskAsync(CancellationToken cancellationToken)
+    /// <summary>Masks the distribution's systemd unit, once. A server that was stopped when the database began has not
+    /// revealed its unit.</summary>
+    private async Task MaskUnitAsync(CancellationToken cancellationToken)
     {
         if (_isMasked || hold.IsOn || context.Unit is not { } unit)
             return;
@@ -187,14 +190,14 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     private async Task CompareAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (_compared?.IsPrimary != (order is Serve))
-            (_compared, Unlike, _closed) = (null, null, null);
+            (_compared, Unlike, _whyClosed) = (null, null, null);
         // A reload may have brought another certificate, and a promotion another primary.
         var basis = (Shared.Reloads, (order as Follow)?.Entry);
         if (_basis != basis && _compared is { } former)
             _compared = former with { At = 0 };
         _basis = basis;
         var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
-        // The two get new lines of cm.cfg one after the other.
+        // Replica and primary get new lines of cm.cfg one after the other.
         var other = ofPrimary ?? ReplicaSettings.None;
         if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", ""))
             return;
@@ -210,14 +213,14 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         try
         {
             if (order is Follow follow)
-                Unlike = await _likeness.WhyNotAlikeAsync(
+                Unlike = await _comparison.WhyNotAlikeAsync(
                     server,
                     session,
                     context.Addresses(follow.Primary),
                     timeLimit.Token
                 );
             else
-                _closed = await _likeness.WhyClosedAsync(server, session, timeLimit.Token);
+                _whyClosed = await _comparison.WhyClosedAsync(server, session, timeLimit.Token);
         }
         catch (Exception e)
             when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

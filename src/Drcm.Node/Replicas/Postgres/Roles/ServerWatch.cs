@@ -6,40 +6,42 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>What a server shows.</summary>
-/// <param name="Flushed">Copies of the list that have all WAL since it is in force.</param>
+/// <summary>The result of one poll of a server.</summary>
+/// <param name="Flushed">The synchronous replicas that have flushed the WAL up to where their list came into
+/// force.</param>
 internal sealed record ServerAnswer(ServerFacts Facts, ImmutableArray<string> Flushed);
 
-/// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query or no new session,
-/// or writes no WAL. An error is an answer.</summary>
+/// <summary>Polls the running server for reports, and notices when it hangs: it answers no query or no new session, or
+/// writes no WAL. An error is an answer.</summary>
 internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 {
-    /// <summary>A longer wait is unusual even for a busy server. One look counts for this time at most, so it takes
-    /// two.</summary>
+    /// <summary>Time without an answer after which a server counts as late; that is unusual even for a busy one. One
+    /// poll counts for this time at most, so it takes two.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>A server counts as late for this long after its answer, so that the status does not change with each
-    /// look.</summary>
+    /// poll.</summary>
     public static readonly TimeSpan LateFor = TimeSpan.FromSeconds(5);
 
-    /// <summary>No report waits longer for the server. The question stays open.</summary>
-    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+    /// <summary>The longest time that a report waits for the server. The query continues afterwards.</summary>
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Each knock is a line in the server's log with <c>log_connections</c>.</summary>
-    private static readonly TimeSpan KnockInterval = TimeSpan.FromSeconds(2);
+    /// <summary>Interval between connection probes. Each adds a line to the server's log with
+    /// <c>log_connections</c>.</summary>
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>The first message of a client that asks for TLS. A new process answers it, and no login
     /// follows.</summary>
-    private static readonly byte[] Knock = [0, 0, 0, 8, 4, 210, 22, 47];
+    private static readonly byte[] TlsRequest = [0, 0, 0, 8, 4, 210, 22, 47];
 
     private readonly LocalSession _session = new(context.Files);
     private readonly CancellationTokenSource _end = new();
-    private Task<ServerAnswer?>? _open;
-    private Task _knock = Task.CompletedTask;
+    private Task<ServerAnswer?>? _poll;
+    private Task _probe = Task.CompletedTask;
     private (ServerFacts Facts, long At)? _last;
     private Postmaster? _server;
-    private long _knockedAt;
-    private long _lookedAt;
+    private long _probedAt;
+    private long _polledAt;
     private TimeSpan _silence;
     private long? _lateAt;
     private StalledReplicas _replicas = new();
@@ -51,13 +53,13 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
 
-    /// <summary>The last look has got no answer yet.</summary>
-    public bool IsAsking => _open is { IsCompleted: false };
+    /// <summary>The last poll has got no answer yet.</summary>
+    public bool IsAsking => _poll is { IsCompleted: false };
 
-    /// <summary>A primary: the copies that confirm late.</summary>
+    /// <summary>A primary: the replicas that confirm late.</summary>
     public ImmutableArray<string> Late { get; private set; } = [];
 
-    /// <summary>A primary: the copies that confirm nothing.</summary>
+    /// <summary>A primary: the replicas that confirm nothing.</summary>
     public ImmutableArray<string> Stalled { get; private set; } = [];
 
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
@@ -69,7 +71,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     {
         if (server != _server)
         {
-            (_server, _last, _silence, _knock, _replicas, Stalled) = (
+            (_server, _last, _silence, _probe, _replicas, Stalled) = (
                 server,
                 null,
                 TimeSpan.Zero,
@@ -81,24 +83,24 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         }
         if (server is null)
             return null;
-        if (_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) >= KnockInterval)
-            (_knock, _knockedAt) = (KnockAsync(server), context.Time.GetTimestamp());
+        if (_probe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval)
+            (_probe, _probedAt) = (ProbeAsync(server), context.Time.GetTimestamp());
         // An answer that comes late is about an earlier order.
-        var isNew = _open is null or { IsCompleted: true };
+        var isNew = _poll is null or { IsCompleted: true };
         if (isNew)
-            _open = AskAsync(progress);
-        await ((Task)_open!.WaitAsync(Step, context.Time, cancellationToken)).ConfigureAwait(
+            _poll = AskAsync(progress);
+        await ((Task)_poll!.WaitAsync(PollTimeout, context.Time, cancellationToken)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing
         );
         cancellationToken.ThrowIfCancellationRequested();
-        Count(
-            isSilent: !_open.IsCompleted
+        CountSilence(
+            isSilent: !_poll.IsCompleted
                 || _wal.IsStuck
-                || (!_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) > Step)
+                || (!_probe.IsCompleted && context.Time.GetElapsedTime(_probedAt) > PollTimeout)
         );
         if (_silence > LateAfter)
             _lateAt = context.Time.GetTimestamp();
-        if (_open.IsCompleted && await _open is { } answer)
+        if (_poll.IsCompleted && await _poll is { } answer)
         {
             _last = (answer.Facts, context.Time.GetTimestamp());
             return isNew ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
@@ -113,18 +115,18 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
-        if (_open is { } open)
+        if (_poll is { } open)
             _ = await open;
         await _session.DisposeAsync();
         _end.Dispose();
     }
 
-    /// <summary>A pause of the whole host is no silence of a server.</summary>
-    private TimeSpan Watched(long since) =>
-        context.Time.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
+    /// <summary>The elapsed time, capped so that a pause of the whole host does not count as a hung server.</summary>
+    private TimeSpan CappedTimeSince(long since) =>
+        context.Time.GetElapsedTime(since) is var passed && passed < 2 * PollTimeout ? passed : 2 * PollTimeout;
 
-    private void Count(bool isSilent) =>
-        (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, context.Time.GetTimestamp());
+    private void CountSilence(bool isSilent) =>
+        (_silence, _polledAt) = (isSilent ? _silence + CappedTimeSince(_polledAt) : TimeSpan.Zero, context.Time.GetTimestamp());
 
     /// <returns>Null: the answer is an error.</returns>
     private async Task<ServerAnswer?> AskAsync(OrderProgress progress)
@@ -133,30 +135,30 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         try
         {
             var session = await OpenAsync(end);
-            var look = await ServerFacts.TakeAsync(session, progress.Followed, context.Receiver, end);
-            await _wal.CheckAsync(session, look, end);
-            // Commits still wait for the last list while the primary hands over.
-            if (progress.InForceSince is not null || !look.IsPrimary)
+            var facts = await ServerFacts.TakeAsync(session, progress.Followed, context.Receiver, end);
+            await _wal.CheckAsync(session, facts, end);
+            // Commits still wait for the last list during a switchover.
+            if (progress.InForceSince is not null || !facts.IsPrimary)
                 _list = progress.List;
-            if (!look.IsPrimary)
-                return new ServerAnswer(look, []);
-            var heard = _replicas.IsNew ? await context.ReplicaReports().WaitAsync(end) : [];
+            if (!facts.IsPrimary)
+                return new ServerAnswer(facts, []);
+            var reports = _replicas.IsNew ? await context.ReplicaReports().WaitAsync(end) : [];
             var replicas = await ServerFacts.ReplicasAsync(session, end);
             var flushed = replicas.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
             if (_replicas.IsNew)
             {
                 _replicas.Doubt(flushed.ExceptBy(replicas.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
                 // The server drops the connection of a hung replica before that one notices.
-                var streaming = heard.Where(copy => copy.Receipt == StreamState.Streaming).Select(copy => copy.Copy);
+                var streaming = reports.Where(r => r.Receipt == StreamState.Streaming).Select(r => r.Copy);
                 _replicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }
             (Stalled, _replicasAt) = (
-                _replicas.After(Watched(_replicasAt), context.HungAfter(), _list, look.End.Position, flushed),
+                _replicas.After(CappedTimeSince(_replicasAt), context.HungAfter(), _list, facts.End.Position, flushed),
                 context.Time.GetTimestamp()
             );
             Late = _replicas.Late;
             return new ServerAnswer(
-                look,
+                facts,
                 [
                     .. progress.List.Copies.Where(copy =>
                         replicas.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince)
@@ -181,26 +183,26 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             }
             catch (DatabaseException e) when (e.IsTimeout)
             {
-                // That is no answer.
+                // A timeout is no answer, so the poll stays open.
             }
         }
     }
 
-    private async Task KnockAsync(Postmaster server)
+    private async Task ProbeAsync(Postmaster server)
     {
         var end = _end.Token;
         try
         {
-            EndPoint door =
+            EndPoint endPoint =
                 server.Address.Length > 0 && server.LacksSocket(context.Files)
                     ? new IPEndPoint(
                         IPAddress.TryParse(server.Address, out var address) ? address : IPAddress.Loopback,
                         server.Port
                     )
                     : new UnixDomainSocketEndPoint(server.SocketFile);
-            using var socket = new Socket(door.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(door, end);
-            _ = await socket.SendAsync(Knock, end);
+            using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+            await socket.ConnectAsync(endPoint, end);
+            _ = await socket.SendAsync(TlsRequest, end);
             _ = await socket.ReceiveAsync(new byte[1], end);
         }
         catch (Exception e)

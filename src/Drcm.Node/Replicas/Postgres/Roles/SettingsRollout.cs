@@ -6,15 +6,18 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Decides when the server of this node gets new lines of cm.cfg: one replica first, and the others when it
-/// reports that they work. Each server tries them itself, so two that begin at once do no harm.</summary>
+/// <summary>Decides when the server of this node gets new PostgreSQL settings from cm.cfg: one replica first, and the
+/// others when it reports that they work. Each server tries them itself, so two that begin at once do no
+/// harm.</summary>
 internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold hold)
 {
-    /// <summary>A replica waits so long for each one before it, which may hang or be in maintenance.</summary>
+    /// <summary>How long a replica waits for each replica whose name sorts before its own, which may hang or be in
+    /// maintenance.</summary>
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(10);
 
-    /// <summary>A limit that drcm has raised on the command line is not marked as pending. A setting that was
-    /// added and removed again stays marked.</summary>
+    /// <summary>Lists the settings that wait for a restart, and whether each lowers a limit. A limit that drcm has
+    /// raised on the command line is not marked as pending. A setting that was added and removed again stays
+    /// marked.</summary>
     private static readonly string PendingNames = $"""
         select name, wanted < setting::numeric from (
           select s.name, s.setting, case when coalesce(f.setting, boot_val) ~ '^[0-9]+$'
@@ -34,7 +37,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
     private (string Digest, TimeSpan Since) _wanted = ("", default);
     private volatile TaskCompletionSource<string?>? _reload;
 
-    /// <summary>As far as it is known without the primary.</summary>
+    /// <summary>The state of this server's settings, as far as it is known without the primary.</summary>
     public ReplicaSettings Report { get; private set; } = ReplicaSettings.None;
 
     /// <summary>Why the server lacks the lines of cm.cfg, with the remedy; null: it has them, or gets them
@@ -49,40 +52,42 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
     /// <summary>How often an operator has had the server read its files.</summary>
     public int Reloads { get; private set; }
 
-    /// <summary>A new copy starts with what the others use, so that it needs no restart for it.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Gives a new replica the lines of cm.cfg without a trial if another server uses them, so that it needs
+    /// no restart for them.</summary>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
-        var (memory, wanted) = (context.Settings, context.WantedSettings());
-        if (memory.Accepted != SharedSettings.None || wanted == SharedSettings.None || memory.Refused is not null)
+        var (file, wanted) = (context.Settings, context.WantedSettings());
+        if (file.Accepted != SharedSettings.None || wanted == SharedSettings.None || file.Refused is not null)
             return;
         if ((await OthersAsync(cancellationToken)).Any(c => c.Settings?.Used == wanted.Digest))
-            memory.Kept = memory.Kept with { Accepted = wanted };
+            file.Kept = file.Kept with { Accepted = wanted };
     }
 
+    /// <summary>Tries new lines if it is this server's turn or an operator has asked, and updates the report.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task KeepAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (memory, wanted, asked) = (context.Settings, context.WantedSettings(), _reload);
+        var (file, wanted, asked) = (context.Settings, context.WantedSettings(), _reload);
         if (wanted.Digest != _wanted.Digest)
             _wanted = (wanted.Digest, MonotonicClock.Now);
-        if (memory.Refused?.Digest != wanted.Digest)
-            memory.Refused = null;
-        var others = wanted == memory.Accepted ? [] : await OthersAsync(cancellationToken);
+        if (file.Refused?.Digest != wanted.Digest)
+            file.Refused = null;
+        var others = wanted == file.Accepted ? [] : await OthersAsync(cancellationToken);
         RefusedSettings? refused = null;
-        if (!hold.IsOn && (asked is not null || (wanted != memory.Accepted && IsDue(order, others))))
+        if (!hold.IsOn && (asked is not null || (wanted != file.Accepted && IsDue(order, others))))
         {
             refused = await _trial.RunAsync(wanted, session, cancellationToken);
             // Otherwise the administrator's own files have the fault.
-            memory.Refused = wanted == memory.Accepted ? null : refused;
+            file.Refused = wanted == file.Accepted ? null : refused;
         }
-        await SeeAsync(session, cancellationToken);
+        await UpdateReportAsync(session, cancellationToken);
         Fault =
-            memory.Refused is { } lasting
+            file.Refused is { } lasting
                 ? "it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: "
                     + $"{lasting.Why}"
-            : wanted != memory.Accepted && order is Serve && !others.Any(IsReplica) && !hold.IsOn
+            : wanted != file.Accepted && order is Serve && !others.Any(IsStreamingReplica) && !hold.IsOn
                 ? "no replica can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
             : null;
         if (asked is null)
@@ -92,8 +97,8 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
         asked.SetResult(hold.IsOn ? "it is in maintenance" : refused?.Why);
     }
 
-    private static bool IsReplica(ReplicaReport copy) =>
-        copy is { Role: ReplicaRole.Standby, Receipt: StreamState.Streaming };
+    private static bool IsStreamingReplica(ReplicaReport report) =>
+        report is { Role: ReplicaRole.Standby, Receipt: StreamState.Streaming };
 
     private bool IsDue(ReplicaOrder order, ReplicaReport[] others)
     {
@@ -110,27 +115,27 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             return true;
         if (order is Serve)
             return context.IsOnlyCopy();
-        var before = others.Count(c => IsReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0);
+        var before = others.Count(c => IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0);
         return now - _wanted.Since >= before * Turn;
     }
 
-    private async Task SeeAsync(DatabaseSession session, CancellationToken cancellationToken)
+    private async Task UpdateReportAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        var memory = context.Settings;
+        var file = context.Settings;
         var pending = await session.AskAsync(PendingNames, cancellationToken);
         string[] names = [.. pending.Select(row => row[0]!)];
-        if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == memory.Accepted.Digest)
+        if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == file.Accepted.Digest)
         {
-            var kept = memory.Kept;
-            memory.Kept = kept with
+            var kept = file.Kept;
+            file.Kept = kept with
             {
                 Loaded = kept.Accepted.With(kept.Loaded, names),
-                Started = memory.OfStart ?? kept.Started,
+                Started = file.OfStart ?? kept.Started,
             };
         }
         Report = new ReplicaSettings(
-            memory.Accepted.Digest,
-            memory.Refused?.Digest ?? "",
+            file.Accepted.Digest,
+            file.Refused?.Digest ?? "",
             ReplicaSettings.ListOf(names),
             Differing: "",
             HasLowerLimit: pending.Exists(row => row[1] == "t")

@@ -6,18 +6,21 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Tries lines of cm.cfg on the server of this node. If they fail, the former ones return.</summary>
+/// <summary>Tries PostgreSQL settings and access lines of cm.cfg on this node's server, at a reload or a start. If they
+/// fail, it restores the former ones.</summary>
 internal sealed class SettingsTrial(ReplicaContext context)
 {
-    /// <summary>Lines that were found wrong without a reload may only have met an error in another file.</summary>
+    /// <summary>Time until lines that were refused before the reload are tried again. The error may have been in
+    /// another file.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>A server reads its files within milliseconds.</summary>
+    /// <summary>How long to wait for new sessions to show the new lines. That usually takes milliseconds.</summary>
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A line that can never match has an error, too, but does not keep the file from being used.</summary>
+    /// <summary>Finds the errors that make <c>pg_hba.conf</c> unusable. A line that can never match has an error, too,
+    /// but does not keep the file from being used.</summary>
     private const string BadAccess =
         "select coalesce(error, 'a line is incomplete') from pg_hba_file_rules where type is null";
 
@@ -29,15 +32,15 @@ internal sealed class SettingsTrial(ReplicaContext context)
     /// <summary>Checks all files with these lines, has the server read them, and opens a new session.</summary>
     /// <returns>Null: the server uses them.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task<RefusedSettings?> RunAsync(
         SharedSettings lines,
         DatabaseSession session,
         CancellationToken cancellationToken
     )
     {
-        var (memory, isReloaded) = (context.Settings, false);
-        memory.OnTrial = lines;
+        var (file, isReloaded) = (context.Settings, false);
+        file.OnTrial = lines;
         try
         {
             _ = _files.WriteIncluded();
@@ -48,12 +51,12 @@ internal sealed class SettingsTrial(ReplicaContext context)
             _server.Reload();
             if ((await WhyNoSessionAsync(lines, cancellationToken) ?? log.WhyNoTls()) is { } why)
                 return new RefusedSettings(lines.Digest, why);
-            memory.Kept = memory.Kept with { Accepted = lines };
+            file.Kept = file.Kept with { Accepted = lines };
             return null;
         }
         finally
         {
-            memory.OnTrial = null;
+            file.OnTrial = null;
             if (_files.WriteIncluded() && isReloaded)
                 _server.Reload();
         }
@@ -62,27 +65,27 @@ internal sealed class SettingsTrial(ReplicaContext context)
     /// <summary>Starts the server. If that fails, it tries the lines of a corrected cm.cfg, then those without the
     /// values that have waited for this start, then those of its last start.</summary>
     /// <exception cref="DatabaseException">It does not start with any of them.</exception>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task StartAsync(Func<Task> start)
     {
-        var memory = context.Settings;
+        var file = context.Settings;
         try
         {
             await start();
-            memory.OfStart = memory.Accepted;
+            file.OfStart = file.Accepted;
         }
         catch (DatabaseException e)
         {
-            var (kept, wanted) = (memory.Kept, context.WantedSettings());
+            var (kept, wanted) = (file.Kept, context.WantedSettings());
             SharedSettings[] others = [wanted, kept.Loaded, kept.Started with { Access = kept.Accepted.Access }];
-            foreach (var lines in others.Except([kept.Accepted]).Where(l => l.Digest != memory.Refused?.Digest))
+            foreach (var lines in others.Except([kept.Accepted]).Where(l => l.Digest != file.Refused?.Digest))
             {
                 if (!await StartsAsync(lines, start))
                     continue;
-                (memory.Kept, memory.OfStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
+                (file.Kept, file.OfStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
                 if (lines == wanted)
                     return;
-                memory.Refused = new RefusedSettings(wanted.Digest, e.Message);
+                file.Refused = new RefusedSettings(wanted.Digest, e.Message);
                 context.Notice($"{context.Database}: PostgreSQL runs with its former settings, because {e.Message}");
                 return;
             }

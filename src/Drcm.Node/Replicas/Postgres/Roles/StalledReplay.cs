@@ -8,16 +8,17 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Notices a replica that receives WAL and replays none. It still answers and confirms commits.</summary>
 internal sealed class StalledReplay(ReplicaContext context)
 {
-    /// <summary>A takeover ends the queries for which the replay waits. A pause is the matter of
-    /// <see cref="ReplayHolds"/>.</summary>
+    /// <summary>Reads the positions of a replay that lags, unless it waits for a query: a takeover ends such queries.
+    /// <see cref="ReplayHolds"/> handles a paused replay.</summary>
     private const string Question = $"""
         select pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() from pg_stat_activity
-        where backend_type = 'startup' and pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() and ({ReplicaPromotion.WaitsForQuery}) is not true
+        where backend_type = 'startup' and pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()
+          and ({ReplicaPromotion.WaitsForQuery}) is not true
         """;
 
     private (string? Replayed, string? Received, long Since) _first;
 
-    /// <summary>As a clause; null: it replays.</summary>
+    /// <summary>A clause for the status; null: the replica replays.</summary>
     public string? Problem { get; private set; }
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>

@@ -3,41 +3,43 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds the replicas that leave WAL of the primary unconfirmed. One whose receiver or disk hangs takes itself
-/// for streaming.</summary>
+/// <summary>Finds, on the primary, the replicas that have stopped confirming WAL, so that the leader can remove them
+/// from the synchronous replicas. A replica whose receiver or disk hangs still reports that it streams.</summary>
 internal sealed class StalledReplicas
 {
-    /// <summary>By then, a receiver that has lost its connection no longer takes itself for streaming.</summary>
-    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+    /// <summary>How long a stalled replica without a connection is remembered. By then, it no longer reports that it
+    /// streams.</summary>
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
-    private readonly Dictionary<string, (long Flushed, TimeSpan Still)> _copies = [];
+    private readonly Dictionary<string, (long Flushed, TimeSpan Still)> _replicas = [];
 
-    /// <summary>How much longer each copy counts as late.</summary>
+    /// <summary>How much longer each replica counts as late.</summary>
     private readonly Dictionary<string, TimeSpan> _late = [];
 
     private readonly HashSet<string> _doubted = [];
 
-    /// <summary>There has been no look at this server yet.</summary>
+    /// <summary>The primary has not been polled yet.</summary>
     public bool IsNew { get; private set; } = true;
 
     /// <summary>See <see cref="ReplicaReport.Late"/>.</summary>
     public ImmutableArray<string> Late => [.. _late.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
-    /// <summary>These copies count as stalled until they confirm more, or have all WAL. A daemon that starts beside a
-    /// running primary does not know why they are missing from the list.</summary>
+    /// <summary>Counts these replicas as stalled until they confirm more, or have all WAL. A daemon that starts beside
+    /// a running primary does not know why they are missing from the list.</summary>
     public void Doubt(IEnumerable<KeyValuePair<string, long>> flushed)
     {
-        foreach (var (copy, position) in flushed)
+        foreach (var (replica, position) in flushed)
         {
-            _copies[copy] = (position, TimeSpan.Zero);
-            _doubted.Add(copy);
+            _replicas[replica] = (position, TimeSpan.Zero);
+            _doubted.Add(replica);
         }
     }
 
+    /// <summary>Takes the result of one poll.</summary>
     /// <param name="passed">Time since the last call.</param>
     /// <param name="end">End of the primary's flushed WAL.</param>
-    /// <param name="flushed">What each connected copy has confirmed.</param>
-    /// <returns>The stalled copies. They stay so outside of the list, until they confirm something.</returns>
+    /// <param name="flushed">What each connected replica has confirmed.</param>
+    /// <returns>The stalled replicas. They stay so outside of the list, until they confirm something.</returns>
     public ImmutableArray<string> After(
         TimeSpan passed,
         TimeSpan limit,
@@ -47,37 +49,37 @@ internal sealed class StalledReplicas
     )
     {
         IsNew = false;
-        foreach (var copy in list == SyncList.Closed ? [] : list.Copies)
-            _ = _copies.TryAdd(copy, default);
-        foreach (var (copy, (before, still)) in _copies.ToArray())
+        foreach (var replica in list == SyncList.Closed ? [] : list.Copies)
+            _ = _replicas.TryAdd(replica, default);
+        foreach (var (replica, (before, still)) in _replicas.ToArray())
         {
-            var isConnected = flushed.TryGetValue(copy, out var position);
+            var isConnected = flushed.TryGetValue(replica, out var position);
             var hasConfirmed = isConnected && (position > before || position >= end);
-            if (hasConfirmed && _doubted.Contains(copy))
-                _copies.Remove(copy);
+            if (hasConfirmed && _doubted.Contains(replica))
+                _replicas.Remove(replica);
             else if (hasConfirmed)
-                _copies[copy] = (position, TimeSpan.Zero);
-            else if (!isConnected && !list.Copies.Contains(copy) && IsOver(copy, still))
-                _copies.Remove(copy);
+                _replicas[replica] = (position, TimeSpan.Zero);
+            else if (!isConnected && !list.Copies.Contains(replica) && IsOver(replica, still))
+                _replicas.Remove(replica);
             else
-                _copies[copy] = (before, still + passed);
+                _replicas[replica] = (before, still + passed);
         }
-        _doubted.IntersectWith(_copies.Keys);
-        foreach (var (copy, left) in _late.ToArray())
+        _doubted.IntersectWith(_replicas.Keys);
+        foreach (var (replica, left) in _late.ToArray())
         {
             if (left > passed)
-                _late[copy] = left - passed;
+                _late[replica] = left - passed;
             else
-                _late.Remove(copy);
+                _late.Remove(replica);
         }
         // A replica without a connection reports that itself.
         foreach (
-            var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))
+            var (replica, _) in _replicas.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))
         )
-            _late[copy] = ServerWatch.LateFor;
-        var stalled = _copies.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
+            _late[replica] = ServerWatch.LateFor;
+        var stalled = _replicas.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
         return [.. stalled.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
-        bool IsOver(string copy, TimeSpan still) => still < limit ? !_doubted.Contains(copy) : still - limit > Memory;
+        bool IsOver(string replica, TimeSpan still) => still < limit ? !_doubted.Contains(replica) : still - limit > ForgetAfter;
     }
 }

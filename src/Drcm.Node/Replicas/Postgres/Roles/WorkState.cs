@@ -3,18 +3,19 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>How far the work on a copy has come, and what hinders it.</summary>
+/// <summary>The state that the work on an order shares with the replica's reports: its progress, its problems, and a
+/// pending request of <c>drcm postgres reinit</c>.</summary>
 /// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
 internal sealed class WorkState(TimeProvider time, Action progressed)
 {
-    /// <summary>Why data are not replaced if another order comes.</summary>
+    /// <summary>The answer to a reinit that another order has interrupted.</summary>
     public const string Interrupted = "the primary has changed or stopped meanwhile; repeat the command";
 
     private TaskCompletionSource<string?>? _replacement;
-    private volatile ReplicaProblem[] _ofOrder = [];
-    private volatile ReplicaProblem[] _ofCheck = [];
+    private volatile ReplicaProblem[] _orderProblems = [];
+    private volatile ReplicaProblem[] _checkProblems = [];
 
-    /// <summary>Read by reports at any time.</summary>
+    /// <summary>The progress of the newest order. Reports read it at any time.</summary>
     public OrderProgress Progress
     {
         get;
@@ -30,13 +31,13 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     {
         get
         {
-            var ofOrder = _ofOrder;
+            var orderProblems = _orderProblems;
             var ofStart = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
             return
             [
                 .. ReplicaProblem.IfAny(ProblemCode.OrderFailed, ProblemEffects.HindersOrder | ofStart, LastError),
-                .. ofOrder,
-                .. _ofCheck.Where(found => !ofOrder.Any(listed => listed == Hindering(found))),
+                .. orderProblems,
+                .. _checkProblems.Where(found => !orderProblems.Any(listed => listed == Hindering(found))),
                 .. ReplicaProblem.IfAny(
                     ProblemCode.PromotionFailed,
                     ProblemEffects.PromotionAtRisk,
@@ -58,14 +59,16 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double Copied { get; set; }
 
-    /// <summary>Until when the copy lets others answer first; null: it does not, or the takeover has ended.</summary>
+    /// <summary>The pause in which this replica lets others answer a takeover first; null: it does not, or the takeover
+    /// has ended.</summary>
     public (long Since, TimeSpan Time)? Pause { get; set; }
 
-    /// <summary>Why the newest promotion has failed; null: the copy has served or followed since.</summary>
+    /// <summary>Why the newest promotion has failed; null: the replica has served or followed since.</summary>
     public string? FailedPromotion { get; set; }
 
-    /// <summary>In a handover, the report waits for this, because the address leaves after it. A client whose
-    /// connection the kernel has accepted would otherwise never learn that the server has ended.</summary>
+    /// <summary>Completes when the primary has stopped in a switchover, or after a timeout. The report waits for that,
+    /// because the address leaves after it. A client whose connection the kernel has accepted would otherwise never
+    /// learn that the server has ended.</summary>
     public Task PortClosed { get; set; } = Task.CompletedTask;
 
     public PromotionFailure RecentPromotionFailure { get; } = new(time);
@@ -75,7 +78,7 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
 
     public bool IsReplacementAsked => _replacement is not null;
 
-    /// <summary>An operator wants all data copied again. The next try of an order takes the request.</summary>
+    /// <summary>Registers an operator's request for a new base backup. The next attempt at an order takes it.</summary>
     /// <returns>Why the data were not replaced; null: they were.</returns>
     public Task<string?> AskReplacementAsync() =>
         (_replacement ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
@@ -83,7 +86,8 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// <returns>Null: there is no request.</returns>
     public TaskCompletionSource<string?>? TakeReplacement() => Interlocked.Exchange(ref _replacement, null);
 
-    /// <summary>The present try copies, so it has come further than one that failed at once.</summary>
+    /// <summary>Records the progress of a base backup. Clears the error of an attempt that failed at once, because this
+    /// one has come further.</summary>
     public void Copies(double part)
     {
         Copied = part;
@@ -91,31 +95,31 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
             LastError = null;
     }
 
-    /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
+    /// <summary>Records why the present attempt waits, and clears the error of the attempt before.</summary>
     public void WaitsFor(string why)
     {
-        _ofOrder = [new(ProblemCode.OrderWaits, ProblemEffects.HindersOrder, why)];
+        _orderProblems = [new(ProblemCode.OrderWaits, ProblemEffects.HindersOrder, why)];
         LastError = null;
     }
 
     /// <summary>Forgets what has hindered the order.</summary>
-    public void ClearOrderProblems() => _ofOrder = [];
+    public void ClearOrderProblems() => _orderProblems = [];
 
     /// <summary>Forgets what has hindered the order, except for <see cref="FailedPromotion"/>.</summary>
-    public void KeepOnlyFailedPromotion() => _ofOrder = PromotionProblems();
+    public void KeepOnlyFailedPromotion() => _orderProblems = PromotionProblems();
 
     /// <summary>Takes the result of the periodic check. Its problems hinder only the present order, but need repair
     /// until a check no longer finds them.</summary>
     public void SetCheckResult(ReplicaProblem[] found)
     {
-        _ofCheck =
+        _checkProblems =
         [
             .. found.Select(p => p with { Effects = p.Effects | ProblemEffects.NeedsRepair, IsFromCheck = true }),
         ];
-        _ofOrder = [.. PromotionProblems().Select(p => p with { IsFromCheck = true }), .. _ofCheck.Select(Hindering)];
+        _orderProblems = [.. PromotionProblems().Select(p => p with { IsFromCheck = true }), .. _checkProblems.Select(Hindering)];
     }
 
-    public void ClearCheckResult() => _ofCheck = [];
+    public void ClearCheckResult() => _checkProblems = [];
 
     private static ReplicaProblem Hindering(ReplicaProblem problem) =>
         problem with
