@@ -90,10 +90,9 @@ internal static class CheckBench
         catch (OperationCanceledException)
         {
             // The process events of the kernel, which track_process needs, are not for hosts in namespaces.
-            Console.WriteLine(
-                $"{name}: no answer; "
-                    + $"{routers[0].Output.Split('\n').FirstOrDefault(l => l.Contains("Failed", StringComparison.Ordinal))}"
-            );
+            var lines = routers[0].Output.Split('\n');
+            var failure = lines.FirstOrDefault(l => l.Contains("Failed", StringComparison.Ordinal));
+            Console.WriteLine($"{name}: no answer; {failure}");
         }
     }
 

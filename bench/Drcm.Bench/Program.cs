@@ -4,36 +4,55 @@ using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.TestHosts;
 
 const string usage = """
-    Usage: Drcm.Bench takeover [--fast] [--runs N]        a follower's host gone to its floating address's first answer elsewhere (default 10 runs);
+    Usage: Drcm.Bench takeover [--fast] [--runs N]        a follower's host gone to its floating address's first answer
+                                                          elsewhere (default 10 runs);
                                                           --fast: keep-alives every 20 ms, D = 200 ms
-           Drcm.Bench takeover --addresses N [--runs N]   many addresses on one host that loses its power, beside keepalived with the same (default 3 runs)
+           Drcm.Bench takeover --addresses N [--runs N]   many addresses on one host that loses its power, beside
+                                                          keepalived with the same (default 3 runs)
            Drcm.Bench takeover-leader [--fast] [--runs N] the same with the leader's host
            Drcm.Bench takeover-frozen [--fast] [--runs N] the same with a follower's daemon stopped by SIGSTOP
            Drcm.Bench takeover-audit [--fast] [--runs N]  as takeover, while nobody can write his audit history
-           Drcm.Bench takeover-solo [--fast] [--runs N]   the same with two nodes alone, of which the other one goes on by arbitration (default 20 runs)
+           Drcm.Bench takeover-solo [--fast] [--runs N]   the same with two nodes alone, of which the other one goes on
+                                                          by arbitration (default 20 runs)
            Drcm.Bench takeover-busy [--runs N]            as takeover with D = 160 ms, without and with a load of 20
-           Drcm.Bench takeover-check [--runs N]           a service that ends on one host and runs on the others, to the address's first answer there; beside keepalived
-           Drcm.Bench move [--fast] [--runs N]            an address moved by an operator, and taken back: how long it does not answer
-           Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and started again
-           Drcm.Bench idle [--seconds N]           processor time and memory of daemons that have nothing to do (default 30 s)
-           Drcm.Bench scale [--slow] [--nodes N]   first start, rest, a change, a new leader and the loss of a third, with ten addresses on each node (default 100 nodes; --slow: D = 7.5 s)
+           Drcm.Bench takeover-check [--runs N]           a service that ends on one host and runs on the others, to the
+                                                          address's first answer there; beside keepalived
+           Drcm.Bench move [--fast] [--runs N]            an address moved by an operator, and taken back: how long it
+                                                          does not answer
+           Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and
+                                                          started again
+           Drcm.Bench idle [--seconds N]           processor time and memory of daemons that have nothing to do (default
+                                                   30 s)
+           Drcm.Bench scale [--slow] [--nodes N]   first start, rest, a change, a new leader and the loss of a third,
+                                                   with ten addresses on each node (default 100 nodes;
+                                                   --slow: D = 7.5 s)
            Drcm.Bench scale [--slow] --resources N  what an entry costs a node that does not vote, with 100 and with N
                                                    resources on ten nodes
-           Drcm.Bench slow-member                  what a voter with a slow disk, a bad link or a pause costs the others; needs strace
+           Drcm.Bench slow-member                  what a voter with a slow disk, a bad link or a pause costs the
+                                                   others; needs strace
            Drcm.Bench events [--events N]          memory of the daemons over many events (default 1000000)
            Drcm.Bench witness [--seconds N]        processor time, memory and traffic of a witness of two nodes
-           Drcm.Bench hot-functions [--seconds N]  what idle daemons run, for src/Drcm.Node/hot-functions.txt; needs DRCM_PROGRAMS as make has left them (default 65 s for each of four clusters)
-           Drcm.Bench log [--etcd] [--rounds N]    throughput and latency of three members of the log, with --etcd beside three of etcd (default 3 rounds)
-           Drcm.Bench log-kill [--etcd] [--rounds N]  time without a write after the leading process was killed (default 10 rounds)
+           Drcm.Bench hot-functions [--seconds N]  what idle daemons run, for src/Drcm.Node/hot-functions.txt; needs
+                                                   DRCM_PROGRAMS as make has left them (default 65 s for each of four
+                                                   clusters)
+           Drcm.Bench log [--etcd] [--rounds N]    throughput and latency of three members of the log, with --etcd
+                                                   beside three of etcd (default 3 rounds)
+           Drcm.Bench log-kill [--etcd] [--rounds N]  time without a write after the leading process was killed (default
+                                                   10 rounds)
            Drcm.Bench log-million [--entries N]    memory and disk of three members over a million entries
-           Drcm.Bench log-catchup [--entries N]    how fast a member that missed entries comes back, and what that costs the others (default 200000)
+           Drcm.Bench log-catchup [--entries N]    how fast a member that missed entries comes back, and what that costs
+                                                   the others (default 200000)
 
-           Drcm.Bench sight [--resources N]        a scrape of /metrics with many resources (default 1000), and an event's way to those who follow
-           Drcm.Bench plan [--nodes N]             what a look ahead costs, with 100 resources on each node (default 100 nodes)
-           Drcm.Bench audit [--events N]           a year's events into state, into audit.db, and asked for again (default 1000000)
+           Drcm.Bench sight [--resources N]        a scrape of /metrics with many resources (default 1000), and an
+                                                   event's way to those who follow
+           Drcm.Bench plan [--nodes N]             what a look ahead costs, with 100 resources on each node (default 100
+                                                   nodes)
+           Drcm.Bench audit [--events N]           a year's events into state, into audit.db, and asked for again
+                                                   (default 1000000)
            Drcm.Bench compare OLD NEW BENCHMARK…   that benchmark with the programs in two folders, in turn, three times
 
-    All but audit, plan, sight and the ones of the log need root: three hosts in network namespaces, as the tests use them.
+    All but audit, plan, sight and the ones of the log need root: three hosts in network namespaces, as the tests use
+    them.
     """;
 
 if (args is [DrcmMember.Verb, .. var member])

@@ -54,8 +54,8 @@ public sealed record ElectionTimes(
 
         if (Request <= TimeSpan.Zero || Request >= Lower)
         {
-            yield return "the request timeout must be positive and below the lower election timeout, else a silent member "
-                + "blocks every election";
+            yield return "the request timeout must be positive and below the lower election timeout, "
+                + "else a silent member blocks every election";
         }
 
         if (Connect <= TimeSpan.Zero || Connect > Request)

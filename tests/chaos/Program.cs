@@ -10,7 +10,8 @@ const string usage = """
            Drcm.Chaos database [--moves N] [--mount-seconds S]
            Drcm.Chaos postgres [--minutes M] [--seed N] [--only KIND]...
 
-    Real daemons on hosts in network namespaces, random faults on them, and an observer who looks at every host each 5 ms. Needs root.
+    Real daemons on hosts in network namespaces, random faults on them, and an observer who looks at every host each
+    5 ms. Needs root.
 
       --minutes M     how long faults are injected (default 10; 0.5 is half a minute)
       --hosts 3|5     default 3
@@ -19,9 +20,11 @@ const string usage = """
       --json          the report as JSON; the steps go to stderr
       --break NAME    a product that is broken on purpose, with the one fault that shows it; --break list names them
 
-    Half of the steps bring another cm.cfg into force meanwhile: rows with other values, names and sections, rows and nodes that leave and return.
+    Half of the steps bring another cm.cfg into force meanwhile: rows with other values, names and sections, rows and
+    nodes that leave and return.
 
-    Exit code: 0 nobody owned twice, everything came back, nothing else was left running, no event was lost; 1 not so (a broken variant: it was caught); 2 usage, or no root.
+    Exit code: 0 nobody owned twice, everything came back, nothing else was left running, no event was lost; 1 not so
+    (a broken variant: it was caught); 2 usage, or no root.
     """;
 
 if (args is [IdleGuard.Verb, var runDir])

@@ -6,9 +6,11 @@ using Drcm.TestHosts;
 const string usage = """
     Usage: Drcm.Fuzz [--inputs N] [--seed S] [--target NAME] [--from NUMBER] [--broken] [--json]
 
-    Feeds changed and random bytes to every decoder that meets the network or the disk, N inputs altogether (default 1,000,000). Only the documented refusals
-    are allowed, in bounded time and memory; what is accepted must survive encoding and decoding. --broken feeds decoders with a planted mistake, each of
-    which must be found. --target and --from NUMBER with --inputs 1 repeat one input. Exit code 0: nothing found (--broken: everything); 1 otherwise; 2: usage.
+    Feeds changed and random bytes to every decoder that meets the network or the disk, N inputs altogether (default
+    1,000,000). Only the documented refusals are allowed, in bounded time and memory; what is accepted must survive
+    encoding and decoding. --broken feeds decoders with a planted mistake, each of which must be found. --target and
+    --from NUMBER with --inputs 1 repeat one input. Exit code 0: nothing found (--broken: everything); 1 otherwise; 2:
+    usage.
     """;
 
 var (inputs, seed, only, from, broken, json) = (1_000_000L, 1L, (string?)null, 0L, false, false);
@@ -92,11 +94,13 @@ try
 
     foreach (var (target, run) in runs)
     {
+        var verdict = findings.TryGetValue(target.Name, out var f)
+            ? $"FOUND at {f.Number}: {f.What.Split('\n')[0]}"
+            : "nothing";
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{target.Name, -16} {run.Done, 9} inputs {run.Elapsed.TotalSeconds, 7:0.0} s  "
-                    + $"{(findings.TryGetValue(target.Name, out var f) ? $"FOUND at {f.Number}: {f.What.Split('\n')[0]}" : "nothing")}"
+                $"{target.Name, -16} {run.Done, 9} inputs {run.Elapsed.TotalSeconds, 7:0.0} s  {verdict}"
             )
         );
     }

@@ -15,7 +15,8 @@ internal static class HostInit
         mount -t tmpfs scratch "$disk/scratch"
         for top in etc var; do
             mkdir "$disk/scratch/$top" "$disk/scratch/$top.work"
-            mount -t overlay -o "lowerdir=/$top,upperdir=$disk/scratch/$top,workdir=$disk/scratch/$top.work" overlay "/$top"
+            mount -t overlay -o "lowerdir=/$top,upperdir=$disk/scratch/$top,workdir=$disk/scratch/$top.work" \
+                overlay "/$top"
         done
         mount -t tmpfs run /run
         [ ! -d /dev/shm ] || mount -t tmpfs memory /dev/shm

@@ -29,7 +29,8 @@ public static class Wait
         [CallerArgumentExpression(nameof(holds))] string what = ""
     ) => UntilAsync(what, _ => holds(), cancellationToken);
 
-    /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
+    /// <inheritdoc
+    /// cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
     public static Task UntilAsync(
         string what,
         Func<bool> holds,
@@ -77,7 +78,8 @@ public static class Wait
     }
 
     /// <summary>Waits for the result of work that blocks by itself, such as reading a stream.</summary>
-    /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
+    /// <inheritdoc
+    /// cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
     public static async Task<T> ForAsync<T>(
         string what,
         Func<CancellationToken, Task<T>> work,

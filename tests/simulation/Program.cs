@@ -30,8 +30,10 @@ const string usage = """
            Drcm.Simulation databases --help
            Drcm.Simulation disks --help
 
-    Runs clusters of the real log on a simulated network and simulated disks, one for each seed, under cuts, crashes, losses of power and full
-    disks, and checks what it promises. --change-members: members lose their disks as well, are taken out and added again. --break NAME has it misbehave (--break list names how). Exit code 0: no violation; 1: a violation; 2: usage.
+    Runs clusters of the real log on a simulated network and simulated disks, one for each seed, under cuts, crashes,
+    losses of power and full disks, and checks what it promises. --change-members: members lose their disks as well,
+    are taken out and added again. --break NAME has it misbehave (--break list names how). Exit code 0: no violation;
+    1: a violation; 2: usage.
     --break all takes each in turn and wants it caught. Exit code 0: each was; 1: one was not.
     """;
 

@@ -27,8 +27,8 @@ internal sealed record AssumedRows(
     public IEnumerable<string> Advice()
     {
         if (!Kept.IsEmpty)
-            yield return $"If {Words(Kept)} can run without these file systems, delete the rows and apply the file again: "
-                + "then they start, stop and move on their own.";
+            yield return $"If {Words(Kept)} can run without these file systems, delete the rows and apply "
+                + "the file again: then they start, stop and move on their own.";
         if (!Open.IsEmpty)
         {
             yield return $"Decide about {Words(Open)}: add a row {Open.First().Key}, "

@@ -24,9 +24,10 @@ internal static class DefaultCluster
         {
             text.Append($"\n[{layout.Section}]\n");
             foreach (var name in homes.Where(home => home.Kind == kind).Select(home => Name(kind, home.Node)))
-                text.Append(
-                    $"{name}, {string.Join(", ", layout.StandIn(new StandIn(text.Length, name, "/demo", "recorded", "root:root")))}\n"
-                );
+            {
+                var columns = layout.StandIn(new StandIn(text.Length, name, "/demo", "recorded", "root:root"));
+                text.Append($"{name}, {string.Join(", ", columns)}\n");
+            }
         }
         for (var node = 1; node <= nodes; node++)
             Node(text, node, nodes, homes);

@@ -44,14 +44,7 @@ internal static class DemoCommand
             {
                 CheckFault(parsed.GetValue(fault)!);
                 var count = parsed.GetValue(nodes);
-                if (count is < DemoOptions.NodesMin or > DemoOptions.NodesMax)
-                {
-                    throw new ControlException(
-                        $"--nodes {count} is out of range",
-                        $"use {DemoOptions.NodesMin} to {DemoOptions.NodesMax}",
-                        ExitCodes.Usage
-                    );
-                }
+                CheckNodeCount(count);
                 var options = new DemoOptions(
                     count,
                     parsed.GetValue(config),
@@ -69,6 +62,18 @@ internal static class DemoCommand
             }
         );
         return command;
+    }
+
+    private static void CheckNodeCount(int count)
+    {
+        if (count is < DemoOptions.NodesMin or > DemoOptions.NodesMax)
+        {
+            throw new ControlException(
+                $"--nodes {count} is out of range",
+                $"use {DemoOptions.NodesMin} to {DemoOptions.NodesMax}",
+                ExitCodes.Usage
+            );
+        }
     }
 
     private static void CheckFault(string fault)

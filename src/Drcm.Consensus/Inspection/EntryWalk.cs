@@ -52,54 +52,38 @@ internal sealed class EntryWalk(string directory, IStoreFiles files, LogReport r
             _isGateKnown = true;
         }
 
+        var (kind, payload, expectedVersion, isEffective) = Interpret(entry);
         var isCommitted = entry.Index <= report.CommitIndex;
+        return new(entry.Index, entry.Term, kind, payload, expectedVersion, isEffective, isCommitted, path, position);
+    }
+
+    /// <summary>Reads the frame of an entry, and passes a payload through the version gate.</summary>
+    private (InspectedKind Kind, ReadOnlyMemory<byte> Payload, long? ExpectedVersion, bool? IsEffective) Interpret(
+        in StoredEntry entry
+    )
+    {
         if (entry.Kind == EntryKind.Configuration || entry.Payload.IsEmpty)
         {
             var kind = entry.Kind == EntryKind.Configuration ? InspectedKind.Members : InspectedKind.Empty;
-            return new(entry.Index, entry.Term, kind, entry.Payload, null, true, isCommitted, path, position);
+            return (kind, entry.Payload, null, true);
         }
 
         if (!EntryFrame.TryRead(new ReadOnlySequence<byte>(entry.Payload), out var header))
         {
-            return new(
-                entry.Index,
-                entry.Term,
-                InspectedKind.Unknown,
-                entry.Payload,
-                null,
-                null,
-                isCommitted,
-                path,
-                position
-            );
+            return (InspectedKind.Unknown, entry.Payload, null, null);
         }
 
         if (header.IsBarrier)
         {
-            return new(
-                entry.Index,
-                entry.Term,
-                InspectedKind.Barrier,
-                default,
-                null,
-                true,
-                isCommitted,
-                path,
-                position
-            );
+            return (InspectedKind.Barrier, ReadOnlyMemory<byte>.Empty, null, true);
         }
 
         var isAdmitted = _gate.Admit(entry.Index, header.ExpectedVersion);
-        return new(
-            entry.Index,
-            entry.Term,
+        return (
             InspectedKind.Payload,
             entry.Payload[EntryFrame.HeaderBytes..],
             header.ExpectedVersion == LogVersion.Any ? null : header.ExpectedVersion,
-            _isGateKnown ? isAdmitted : null,
-            isCommitted,
-            path,
-            position
+            _isGateKnown ? isAdmitted : null
         );
     }
 }

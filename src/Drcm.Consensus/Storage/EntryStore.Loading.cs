@@ -154,21 +154,7 @@ internal sealed partial class EntryStore
 
             _segments.Add(new(file, scan.FirstIndex, scan.PrecedingTerm, scan.Positions, scan.End));
             scans.Add(scan);
-            Require(
-                scan.Damage is null,
-                file.Path,
-                $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted"
-            );
-            Require(
-                isLast || !scan.IsTorn,
-                file.Path,
-                $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows"
-            );
-            Require(
-                next is null || scan.FirstIndex == next,
-                file.Path,
-                $"begins with entry {scan.FirstIndex}, but entry {next} should follow"
-            );
+            RequireIntact(scan, file.Path, isLast, next);
             next = scan.LastIndex + 1;
         }
 
@@ -194,6 +180,25 @@ internal sealed partial class EntryStore
         _lists.AddAll(lists);
         _lastIndex = last;
         CutTorn(_segments[^1], scans[^1]);
+    }
+
+    private static void RequireIntact(SegmentScan scan, string path, bool isLast, long? next)
+    {
+        Require(
+            scan.Damage is null,
+            path,
+            $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted"
+        );
+        Require(
+            isLast || !scan.IsTorn,
+            path,
+            $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows"
+        );
+        Require(
+            next is null || scan.FirstIndex == next,
+            path,
+            $"begins with entry {scan.FirstIndex}, but entry {next} should follow"
+        );
     }
 
     /// <summary>Cuts off an entry that was never acknowledged. Zeros alone stay: the disk may be full.</summary>

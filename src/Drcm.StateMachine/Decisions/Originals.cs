@@ -61,8 +61,8 @@ internal static class Originals
                 )
             )
                 continue;
-            return $"{node} still runs the DataReel Cluster Manager, by its own cm.cfg: the new file may not remove it, "
-                + $"or take it off the list of a resource; {Outsider.Original(node).Remedy}";
+            return $"{node} still runs the DataReel Cluster Manager, by its own cm.cfg: the new file "
+                + $"may not remove it, or take it off the list of a resource; {Outsider.Original(node).Remedy}";
         }
         return null;
     }

@@ -41,13 +41,15 @@ internal static class Administrator
     private static string Tools =>
         $$"""
             cd /
-            export PATH={{PostgresProgram.Directory}}:$PATH LC_ALL=C PGDATA={{CopiedDatabase.Data}} PGHOST={{Path.GetDirectoryName(
-                CopiedDatabase.Data
-            )}}
+            export PATH={{PostgresProgram.Directory}}:$PATH LC_ALL=C PGDATA={{CopiedDatabase.Data}}
+            export PGHOST={{Path.GetDirectoryName(CopiedDatabase.Data)}}
             export PGPORT={{PostgresConnection.Port}}
             server() { head -n 1 "$PGDATA/postmaster.pid" 2>/dev/null; }
             sql() { psql -XAtc "$1" postgres; }
-            signal() { main=$(server); kill "-$1" "$main"; for child in $(pgrep -P "$main"); do kill "-$1" "$child" || :; done; }
+            signal() {
+                main=$(server); kill "-$1" "$main"
+                for child in $(pgrep -P "$main"); do kill "-$1" "$child" || :; done
+            }
             start() { pg_ctl start -t 10 -l "$PGDATA.log" || server; }
             end() { former=$(server); pg_ctl "$@" -t 10 -l "$PGDATA.log" || [ "$(server)" != "$former" ]; }
             """;

@@ -23,7 +23,8 @@ internal static class CopiedDatabase
             mount --bind /var/spool/drcm/copied /var/copied
             [ ! -e {{Data}} ] || exit 0
             chown {{PostgresProgram.Account}} /var/copied
-            {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=peer --locale=C --encoding=UTF8 --username=postgres {{Data}}
+            {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=peer --locale=C \
+                --encoding=UTF8 --username=postgres {{Data}}
             echo 'host all postgres 10.88.0.0/24 trust' >>{{Data}}/pg_hba.conf
             cat >>{{Data}}/postgresql.conf <<.
             port = {{PostgresConnection.Port}}
@@ -37,7 +38,8 @@ internal static class CopiedDatabase
             cluster_name = 'node$1'
             .
             if [ "$1" = 1 ]; then
-                echo 'CREATE TABLE {{RowWriter.Table}} (number integer PRIMARY KEY)' | {{AsOwner}} {{PostgresProgram.Directory}}/postgres --single -D {{Data}} postgres
+                echo 'CREATE TABLE {{RowWriter.Table}} (number integer PRIMARY KEY)' |
+                    {{AsOwner}} {{PostgresProgram.Directory}}/postgres --single -D {{Data}} postgres
             fi
             {{AsOwner}} {{PostgresProgram.Directory}}/pg_ctl start -w -D {{Data}} -l /var/copied/data.log
             """;

@@ -13,20 +13,21 @@ internal static class CopiesProgram
         Usage: Drcm.Chaos postgres [--minutes M] [--seed N] [--only KIND]...
                Drcm.Chaos postgres --cuts N
 
-        PostgreSQL with a copy on each of three hosts, without a shared disk. Random faults hit one host after the other: power, cable, frozen and killed processes, full disks;
-        in between the primary moves, and sync changes. Four clients commit numbered rows all the time: one through the floating address, and one on each host as soon as
-        it lets them. Needs root and PostgreSQL.
+        PostgreSQL with a copy on each of three hosts, without a shared disk. Random faults hit one host after the
+        other: power, cable, frozen and killed processes, full disks; in between the primary moves, and sync changes.
+        Four clients commit numbered rows all the time: one through the floating address, and one on each host as soon
+        as it lets them. Needs root and PostgreSQL.
 
-        An administrator makes mistakes, too: promotes, stops, starts and restores servers by hand, and leaves wrong settings. After half of the mistakes, the primary
-        loses its power. The report counts each kind.
+        An administrator makes mistakes, too: promotes, stops, starts and restores servers by hand, and leaves wrong
+        settings. After half of the mistakes, the primary loses its power. The report counts each kind.
 
           --minutes M   default 10
           --seed N      of the faults (default: another one each time; it is printed)
           --only KIND   only this fault or mistake; --only list names them
           --cuts N      no random faults: the primary loses its power N times
 
-        Exit code: 0 every acknowledged row is there, and the administrator's folders are intact; 1 not so, a copy did not return, or a kind of mistake could never
-        be made; 2 usage, no root or no PostgreSQL.
+        Exit code: 0 every acknowledged row is there, and the administrator's folders are intact; 1 not so, a copy did
+        not return, or a kind of mistake could never be made; 2 usage, no root or no PostgreSQL.
         """;
 
     public static async Task<int> RunAsync(ReadOnlyMemory<string> args, CancellationToken cancellationToken)

@@ -23,7 +23,11 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
     private const string Agent = """
         #!/bin/sh
         while read -r line; do
-            case $line in action=*) action=${line#action=} ;; board=*) board=${line#board=} ;; plug=*) plug=${line#plug=} ;; esac
+            case $line in
+                action=*) action=${line#action=} ;;
+                board=*) board=${line#board=} ;;
+                plug=*) plug=${line#plug=} ;;
+            esac
         done
         case $action in
             off) touch "$board/$plug.wanted"
@@ -57,7 +61,8 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
             mkdir {{MountPoint}}
             mount -o loop {{Image}} {{MountPoint}}
             install -d -o {{PostgresProgram.Account}} -m 700 {{Data}}
-            {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=trust --locale=C --encoding=UTF8 --username=postgres {{Data}}
+            {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=trust --locale=C \
+                --encoding=UTF8 --username=postgres {{Data}}
             echo 'host all all 10.88.0.0/24 trust' >>{{Data}}/pg_hba.conf
             cat >>{{Data}}/postgresql.conf <<'.'
             listen_addresses = '*'
@@ -68,7 +73,8 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
             dynamic_shared_memory_type = mmap
             log_line_prefix = '%m [%p] '
             .
-            echo 'CREATE TABLE {{RowWriter.Table}} (number integer PRIMARY KEY)' | {{AsOwner}} {{PostgresProgram.Directory}}/postgres --single -D {{Data}} postgres
+            echo 'CREATE TABLE {{RowWriter.Table}} (number integer PRIMARY KEY)' |
+                {{AsOwner}} {{PostgresProgram.Directory}}/postgres --single -D {{Data}} postgres
             umount {{MountPoint}}
             """;
 
@@ -91,7 +97,8 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
                         ! mountpoint -q "$2" || exit 0
                         sleep {{mount.TotalSeconds}}
                         mkdir -p "$2" && mount -t ext4 -o loop "$1" "$2" || exit 1
-                        # It was just mounted, so no server runs on it: the file names a process of a host that is gone, and here somebody else may have that number.
+                        # It was just mounted, so no server runs on it: the file names a process of a host
+                        # that is gone, and here somebody else may have that number.
                         rm -f {{Data}}/postmaster.pid
                         ;;
                     unmount) ! mountpoint -q "$2" || umount "$2" ;;
@@ -117,9 +124,8 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
                     if ! alive; then
                         exec 9>>{{Path.Combine(host.SharedDirectory, LockName)}}
                         flock --nonblock 9 || { echo "another server of this host still runs" >&2; exit 1; }
-                        setsid {{AsOwner}} {{PostgresProgram.Directory}}/postgres -D {{Data}} -c cluster_name="$(uname -n)" </dev/null >>{{LogOf(
-                host
-            )}} 2>&1 &
+                        setsid {{AsOwner}} {{PostgresProgram.Directory}}/postgres -D {{Data}} \
+                            -c cluster_name="$(uname -n)" </dev/null >>{{LogOf(host)}} 2>&1 &
                         echo $! >"$pidfile"
                     fi
                     until ready; do alive || exit 1; sleep 0.05; done

@@ -16,13 +16,15 @@ internal static class DatabaseProgram
     private const string Usage = """
         Usage: Drcm.Chaos database [--moves N] [--mount-seconds S]
 
-        PostgreSQL on a shared disk and a floating address, on three hosts. It moves by command, because its daemon is killed, because the network of its host is cut, and because
-        its host dies, in turn; fence agents switch hosts off. A client commits numbered rows all the time. Needs root and PostgreSQL.
+        PostgreSQL on a shared disk and a floating address, on three hosts. It moves by command, because its daemon is
+        killed, because the network of its host is cut, and because its host dies, in turn; fence agents switch hosts
+        off. A client commits numbered rows all the time. Needs root and PostgreSQL.
 
           --moves N            default 50
           --mount-seconds S    how long the disk takes to be mounted (default 20)
 
-        Exit code: 0 every acknowledged row is there, and the database ran on one host at a time and only on its disk; 1 not so; 2 usage, no root or no PostgreSQL.
+        Exit code: 0 every acknowledged row is there, and the database ran on one host at a time and only on its disk;
+        1 not so; 2 usage, no root or no PostgreSQL.
         """;
 
     public static async Task<int> RunAsync(ReadOnlyMemory<string> args, CancellationToken cancellationToken)

@@ -113,10 +113,10 @@ internal sealed record ClusterFile(
             foreach (
                 var group in Rows.Where(r => r.Row.Kind == kind && r.Row.Group.Length == 0).GroupBy(r => r.Home == node)
             )
-                text.Append(
-                    $"node_{(group.Key ? "" : "backup_")}{key} = "
-                        + $"{string.Join(", ", group.Select(r => group.Key ? r.Row.Nickname : $"node{r.Home}:{r.Row.Nickname}"))}\n"
-                );
+            {
+                var names = group.Select(r => group.Key ? r.Row.Nickname : $"node{r.Home}:{r.Row.Nickname}");
+                text.Append($"node_{(group.Key ? "" : "backup_")}{key} = {string.Join(", ", names)}\n");
+            }
         }
         foreach (var (row, home) in Rows.Where(r => r.Row.Group.Length > 0).DistinctBy(r => r.Row.Group))
             text.Append(

@@ -60,7 +60,10 @@ internal static class HostScripts
             alive() { [ -s "$pidfile" ] && kill -0 "$(<"$pidfile")" 2>/dev/null; }
             case $2 in
                 start | watch)
-                    alive || { setsid flock --nonblock --no-fork "$lock" sleep infinity </dev/null >/dev/null 2>&1 & echo $! >"$pidfile"; }
+                    alive || {
+                        setsid flock --nonblock --no-fork "$lock" sleep infinity </dev/null >/dev/null 2>&1 &
+                        echo $! >"$pidfile"
+                    }
                     ;;
                 stop)
                     ! alive || kill "$(<"$pidfile")"

@@ -14,7 +14,8 @@ internal static class PairProgram
     private const string Usage = """
         Usage: Drcm.Chaos two-nodes [--only PART]... [--fast] [--write FILE]
 
-        Two real daemons on hosts with a keep-alive link, a service network and a gateway, cut in every combination; prints who owns what. Needs root.
+        Two real daemons on hosts with a keep-alive link, a service network and a gateway, cut in every combination;
+        prints who owns what. Needs root.
 
           --only PART    cases whose name contains it; several: any of them
           --fast         keep-alives every 20 ms and D = 200 ms; else the defaults, D = 1500 ms

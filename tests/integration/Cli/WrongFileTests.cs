@@ -44,7 +44,8 @@ public sealed class WrongFileTests : IDisposable
     [Theory]
     [InlineData("{\"format\": 1, \"rel", "is no state of a cluster")]
     [InlineData(
-        """{"format":1,"release":"2","at":"2026-01-01T00:00:00Z","state":"","starts_ms":{"ip:web":1e300},"stops_ms":{}}""",
+        """{"format":1,"release":"2","at":"2026-01-01T00:00:00Z","state":"","starts_ms":"""
+            + """{"ip:web":1e300},"stops_ms":{}}""",
         "the state is damaged"
     )]
     public async Task Simulate_DamagedState_SaysSoAndDoesNotAdviseToOverwriteIt(string content, string says)

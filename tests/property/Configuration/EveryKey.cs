@@ -102,6 +102,8 @@ internal static class EveryKey
         );
     }
 
+    private static string MailLogin(string directory) => $"tls=starttls, user=root, password_file={directory}/password";
+
     /// <summary>Values that fit together. Keys that a rehearsal follows have their defaults.</summary>
     private static string Known(string program, string directory, int port) =>
         $"""
@@ -142,7 +144,7 @@ internal static class EveryKey
             files, ip:web, {directory}/files, mirror, every=1, key={directory}/key, port={port}
             more, ip:web, {directory}/more, copy, owners=name, exclude=*.tmp, via=beta:127.0.0.22
             [CM_ALERTS]
-            mail, to=root@example.com, from=root@example.com, relay=127.0.0.1:{port}, tls=starttls, user=root, password_file={directory}/password
+            mail, to=root@example.com, from=root@example.com, relay=127.0.0.1:{port}, {MailLogin(directory)}
             webhook, url=http://127.0.0.1:{port}/hook, secret_file={directory}/secret
             exec, program={program}
             exec, program={program}, name=second, severity=critical, events=node-down, only=alpha

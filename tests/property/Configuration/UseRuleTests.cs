@@ -190,10 +190,12 @@ public sealed class UseRuleTests
     {
         var (key, values) = (list.Split(" = ")[0], list.Split(" = ")[1].Split(", "));
         var kind = key["node_".Length..^1];
-        return $"{key} = {string.Join(", ", values.Where(v => !members.Contains($"{(kind == "crontab" ? "cron" : kind)}:{v}")))}";
+        var kept = values.Where(v => !members.Contains($"{(kind == "crontab" ? "cron" : kind)}:{v}"));
+        return $"{key} = {string.Join(", ", kept)}";
     }
 
     private static string Backup(string list) =>
         $"{list.Split(" = ")[0].Replace("node_", "node_backup_", StringComparison.Ordinal)} = "
-            + $"{string.Join(", ", list.Split(" = ")[1].Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(v => $"a:{v}"))}";
+            + string.Join(", ",
+                list.Split(" = ")[1].Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(v => $"a:{v}"));
 }

@@ -43,8 +43,8 @@ public sealed class StopOrderProperties
         var services = with.Select((_, i) => $"s{i}, unit{i}, /service.sh");
         var options = with.Select(
             (used, i) =>
-                $"service:s{i}, stop_timeout={site.Next(1, 5) * 10}, "
-                    + $"with={string.Join(' ', used.Select(u => $"service:s{u}").Append($"filesystem:disk{site.Next(2)}"))}"
+                $"service:s{i}, stop_timeout={site.Next(1, 5) * 10}, with="
+                    + string.Join(' ', used.Select(u => $"service:s{u}").Append($"filesystem:disk{site.Next(2)}"))
         );
         return $"""
             [CM_FILESYSTEMS]

@@ -59,8 +59,10 @@ internal static class RandomDefinition
                     .Skip(1)
                     .Select(
                         (s, n) =>
-                            "[CM_NODE]\n"
-                                + $"{s}{(n == 0 ? $"node_groups = {string.Join(',', names)}" : $"node_backup_groups = {backups}")}\n"
+                            $"[CM_NODE]\n{s}"
+                                + (n == 0
+                                    ? $"node_groups = {string.Join(',', names)}\n"
+                                    : $"node_backup_groups = {backups}\n")
                     )
             );
     }

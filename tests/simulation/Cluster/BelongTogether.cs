@@ -104,12 +104,10 @@ internal sealed class BelongTogether
 
     /// <summary>For each home node, its name and those of the backups.</summary>
     private string[] NodesOf(ResourceId resource) =>
-        [
-            .. _homes[resource]
-                .Select(h =>
-                    $"{h}: {string.Join(' ', _definition.Nodes.Where(n => n.Backups.Contains(new SlotId(resource, h))).Select(n => n.Id))}"
-                ),
-        ];
+        [.. _homes[resource].Select(h => $"{h}: {string.Join(' ', BackupNodes(new SlotId(resource, h)))}")];
+
+    private IEnumerable<NodeId> BackupNodes(SlotId slot) =>
+        _definition.Nodes.Where(n => n.Backups.Contains(slot)).Select(n => n.Id);
 
     private GroupDefinition? GroupOf(ResourceDefinition row) =>
         _definition.Groups.FirstOrDefault(g => g.Members.Contains(row.Id));

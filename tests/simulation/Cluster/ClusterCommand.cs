@@ -8,29 +8,35 @@ internal static class ClusterCommand
     public const string Verb = "cluster";
 
     private const string Usage = """
-        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--databases] [--disks] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
+        Usage: Drcm.Simulation cluster --seeds A..B [--nodes 2..16 | --pair] [--upgraded | --recovered] [--databases]
+                                       [--disks] [--minutes M] [--parallel P] [--brief] [--json] [--break NAME]
                Drcm.Simulation cluster --seeds A..B --directories [--nodes 2..16 | --pair] [--break NAME] ...
                Drcm.Simulation cluster --story FILE [--break NAME]
                Drcm.Simulation cluster --break NAME|all|list
 
-        Runs whole clusters of the real node cores and guards under virtual time, one for each seed, under crashes, freezes, cuts, loss, skewed clocks,
-        failing scripts, full disks and operators' commands, and checks that nothing exclusive is ever active twice; then everything is healed, and every slot
-        must be owned within its time budget. --minutes: how long faults go on. --brief: a line for each violation, and no stop at the first.
-        --pair: two nodes without a witness that may go on alone: three in four ask a gateway, the fourth has fence agents.
+        Runs whole clusters of the real node cores and guards under virtual time, one for each seed, under crashes,
+        freezes, cuts, loss, skewed clocks, failing scripts, full disks and operators' commands, and checks that
+        nothing exclusive is ever active twice; then everything is healed, and every slot must be owned within its
+        time budget. --minutes: how long faults go on. --brief: a line for each violation, and no stop at the first.
+        --pair: two nodes without a witness that may go on alone: three in four ask a gateway, the fourth has fence
+        agents.
         --upgraded: every node begins with an earlier release, and is upgraded in the midst of the faults: with the
         previous one for odd seeds, databases and disks, otherwise with the first one.
-        --recovered: a majority is lost for good, an operator has the rest continue, and the lost hosts return with their old spools.
-        --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may be lost unless the log announces it. Without
-        --pair and --recovered, a quarter of the seeds are of each of these kinds.
-        --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With --databases, each cluster has both.
+        --recovered: a majority is lost for good, an operator has the rest continue, and the lost hosts return with
+        their old spools.
+        --databases: a replicated PostgreSQL with clients and an operator who works by hand; no acknowledged row may
+        be lost unless the log announces it. Without --pair and --recovered, a quarter of the seeds are of each of
+        these kinds.
+        --disks: the same for a DRBD resource whose disks and link fail; no acknowledged write may be lost. With
+        --databases, each cluster has both.
         --directories: a replicated directory; no push may destroy a write without setting it aside. Not with
         --upgraded, --recovered, --databases or --disks.
         --words: compares the status of random nodes with the world. The runs stay the same.
         --lasting: the same with other faults: one lasts, then hosts fail together. Also tries margins, forecasts
         and remedies. Not with --upgraded or --recovered.
         --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
-        --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant must be caught by its own story, and
-        --break all does this for every variant.
+        --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant
+        must be caught by its own story, and --break all does this for every variant.
         Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
         """;
 

@@ -160,11 +160,8 @@ internal static class RandomCluster
                 continue;
             var other = names[random.Below(i)];
             // Resources on the same file system must share a node, so only addresses, which use none, may get "apart".
-            rows.Append(
-                $"{names[i]}, "
-                    + $"{(other.StartsWith("ip:", StringComparison.Ordinal) && random.Below(2) > 0 ? "apart" : "needs")}"
-                    + $"={other}\n"
-            );
+            var isApart = other.StartsWith("ip:", StringComparison.Ordinal) && random.Below(2) > 0;
+            rows.Append($"{names[i]}, {(isApart ? "apart" : "needs")}={other}\n");
         }
         return rows.ToString();
     }

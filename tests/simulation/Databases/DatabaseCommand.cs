@@ -9,10 +9,11 @@ internal static class DatabaseCommand
         Usage: Drcm.Simulation databases --seeds A..B [--break NAME]
                Drcm.Simulation databases --break NAME|all|list
 
-        Runs a replicated PostgreSQL on two to four nodes, and on two nodes without a witness, for each seed: the real decisions and a model of
-        PostgreSQL's replication, under crashes, frozen and cut-off nodes, late reports and restored backups. It checks that every later primary has
-        every acknowledged row.
-        --break NAME leaves a part of a rule out (--break list prints the names), and must be caught; --break all does this for each.
+        Runs a replicated PostgreSQL on two to four nodes, and on two nodes without a witness, for each seed: the real
+        decisions and a model of PostgreSQL's replication, under crashes, frozen and cut-off nodes, late reports and
+        restored backups. It checks that every later primary has every acknowledged row.
+        --break NAME leaves a part of a rule out (--break list prints the names), and must be caught; --break all does
+        this for each.
         Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
         """;
 

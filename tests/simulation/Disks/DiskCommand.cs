@@ -9,9 +9,11 @@ internal static class DiskCommand
         Usage: Drcm.Simulation disks --seeds A..B
                Drcm.Simulation disks --break NAME|all|list
 
-        Runs a DRBD resource on two nodes with a witness, and on two nodes without one, for each seed: the real decisions and a model of DRBD, under losses of
-        power, cut links, late messages, and nodes that are declared down while they write. It checks that every later primary has every acknowledged write.
-        --break NAME leaves a part of the protocol out, and must be caught. Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
+        Runs a DRBD resource on two nodes with a witness, and on two nodes without one, for each seed: the real
+        decisions and a model of DRBD, under losses of power, cut links, late messages, and nodes that are declared
+        down while they write. It checks that every later primary has every acknowledged write.
+        --break NAME leaves a part of the protocol out, and must be caught.
+        Exit code 0: no violation, or each caught; 1: a violation, or one was not; 2: usage.
         """;
 
     public static int Run(string[] args)

@@ -11,8 +11,9 @@ internal static class LinearCommand
     private const string Usage = """
         Usage: Drcm.Simulation linear [--runs N] [--seconds S] [--members 3|5] [--seed FIRST] [--break NAME] [--json]
 
-        Runs members of the log as processes on hosts that are network namespaces, with clients that append and read, under SIGKILL, SIGSTOP, cuts, loss
-        and full disks, and checks that the recorded history is linearizable. Needs root. --break NAME has the members misbehave (--break list names how).
+        Runs members of the log as processes on hosts that are network namespaces, with clients that append and read,
+        under SIGKILL, SIGSTOP, cuts, loss and full disks, and checks that the recorded history is linearizable. Needs
+        root. --break NAME has the members misbehave (--break list names how).
         Exit code 0: linearizable; 1: not; 2: usage; 3: skipped, for hosts cannot be made here.
         """;
 

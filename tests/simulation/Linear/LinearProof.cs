@@ -62,6 +62,7 @@ internal static class LinearProof
             seconds = Math.Round(Stopwatch.GetElapsedTime(started).TotalSeconds),
             violations = Sum(r => r.Violations.Count),
         };
+        var faultCounts = faults.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Key} {f.Value}");
         Console.WriteLine(
             json
                 ? JsonSerializer.Serialize(summary)
@@ -70,7 +71,7 @@ internal static class LinearProof
                     $"linear: {summary.runs} runs of {members} processes, {summary.operations} operations "
                         + $"({summary.reads} reads, appends: {summary.committed} committed, {summary.stale} stale, "
                         + $"{summary.rejected} rejected, {summary.unknown} unknown), {faults.Values.Sum()} faults "
-                        + $"({string.Join(", ", faults.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Key} {f.Value}"))}"
+                        + $"({string.Join(", ", faultCounts)}"
                         + $"), {summary.violations} violations, {summary.seconds} s"
                 )
         );

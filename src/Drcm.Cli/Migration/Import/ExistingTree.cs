@@ -57,22 +57,22 @@ internal sealed class ExistingTree(string directory, string text, CmConfigFile f
         if (_original.Server.ContainsKey("dead_node_count"))
             yield return DeadCount.Explain(definition.Timing);
         else
-            yield return $"dead_node_count is not set: a node is declared dead after {definition.Timing.DeadAfter.TotalSeconds} "
-                + "s of silence, the original's default was minutes";
-        yield return $"TCP {definition.TcpPort} between the nodes carries the log by which they agree, UDP {definition.UdpPort} "
-            + $"keep-alives; TCP {file.Local.HttpPort} is the status page: open all three";
+            yield return "dead_node_count is not set: a node is declared dead after "
+                + $"{definition.Timing.DeadAfter.TotalSeconds} s of silence, the original's default was minutes";
+        yield return $"TCP {definition.TcpPort} between the nodes carries the log by which they agree, "
+            + $"UDP {definition.UdpPort} keep-alives; TCP {file.Local.HttpPort} is the status page: open all three";
         yield return "a node that still runs the original keeps every resource that it is listed for until it is "
             + "upgraded: docs/migrating.md has the steps for a running cluster";
         yield return $"{file.Local.SpoolDir} now holds the log, its snapshots and the history: "
             + "keep it, and never copy it to another node";
         var voters = definition.Nodes.Count(n => n.IsVoter);
         if (voters == 2)
-            yield return "two nodes: read docs/two-nodes.md before you rely on a takeover; a third machine with witness = 1 "
-                + "is the simple way";
+            yield return "two nodes: read docs/two-nodes.md before you rely on a takeover; a third machine "
+                + "with witness = 1 is the simple way";
         else
             yield return $"exclusive resources run only while {voters / 2 + 1} of the {voters} voters are connected";
-        yield return "addresses and crontabs are exclusive: a node that is cut off releases them before another may take them; "
-            + "other kinds are only with exclusive=yes in [CM_OPTIONS]";
+        yield return "addresses and crontabs are exclusive: a node that is cut off releases them before another "
+            + "may take them; other kinds are only with exclusive=yes in [CM_OPTIONS]";
         foreach (var resource in definition.Resources.OfType<FilesystemDefinition>().Where(IsDisk))
             yield return $"{resource.Id}: {resource.Source} looks like a disk; if two nodes can reach it, "
                 + $"write filesystem:{resource.Id.Nickname}, exclusive=yes into [CM_OPTIONS] (docs/fencing.md)";

@@ -115,15 +115,15 @@ internal static class ConfigFindings
                         .Any(e => !known.Contains(e[(e.IndexOf(':', StringComparison.Ordinal) + 1)..].Trim()))
                 )
             )
-                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has backup {kind.ListWord} not listed "
-                    + "in global resource";
+                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has backup {kind.ListWord} "
+                    + "not listed in global resource";
             foreach (
                 var node in file.Nodes.Where(n =>
                     Entries(n, kind.BackupKey).Any(e => !e.Contains(':', StringComparison.Ordinal))
                 )
             )
-                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} backup {kind.Adding} with no backup nodename, "
-                    + "bad nodename:nickname format";
+                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} backup {kind.Adding} "
+                    + "with no backup nodename, bad nodename:nickname format";
         }
     }
 

@@ -91,8 +91,8 @@ internal static class ConfigLines
                 ResourceKind.Filesystem,
             }.Select(KindLayout.Of)
         )
-            yield return $"{kind.CheckKey} = {OriginalFile.Digits(Text(kind.CheckKey), (int)kind.CheckInterval.TotalSeconds)} "
-                + "seconds";
+            yield return $"{kind.CheckKey} = "
+                + $"{OriginalFile.Digits(Text(kind.CheckKey), (int)kind.CheckInterval.TotalSeconds)} seconds";
         foreach (var kind in OriginalFile.Kinds)
         {
             yield return $"{kind.HomeKey} = {List(Text(kind.HomeKey))}";

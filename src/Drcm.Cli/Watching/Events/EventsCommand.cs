@@ -61,13 +61,8 @@ internal static class EventsCommand
                 );
                 if (EventNamesKnown.Type(request.Type) is { } unknown)
                     throw Refusal(unknown);
-                request = request with
-                {
-                    Last = Last(
-                        parsed.GetValue(last),
-                        isBounded: request.Since is not null || parsed.GetValue(after) is not null
-                    ),
-                };
+                var isBounded = request.Since is not null || parsed.GetValue(after) is not null;
+                request = request with { Last = Last(parsed.GetValue(last), isBounded) };
                 return await OutputReader.WhileThereAsync(
                     reading => PrintAsync(client, request, parsed.GetValue(json), reading),
                     cancellationToken

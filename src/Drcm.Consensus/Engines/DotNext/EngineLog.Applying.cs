@@ -55,38 +55,12 @@ internal sealed partial class EngineLog
             || !_store.TryRead(startIndex, endIndex, BatchEntriesMax, pace.Bytes, entries)
         )
         {
-            if (_store.Snapshot is not { } snapshot || snapshot.Index < startIndex)
-            {
-                throw new ArgumentOutOfRangeException(nameof(startIndex), startIndex, "no such entry");
-            }
-
-            var entry = pace.OffersSnapshot ? EngineEntry.Offer(snapshot) : new(snapshot);
-            try
-            {
-                return Uncounted(
-                    HasSnapshot(
-                        await pace.SendSnapshotAsync(
-                            reader.ReadAsync<EngineEntry, EngineEntry[]>([entry], snapshot.Index, token)
-                        )
-                    )
-                );
-            }
-            finally
-            {
-                _offersSnapshots = pace.OffersSnapshot;
-            }
+            return await SendSnapshotAsync(reader, pace, startIndex, token);
         }
 
         if (pace.AwaitsSnapshot)
         {
-            var answer = await reader.ReadAsync<EngineEntry, EngineEntry[]>([], null, token);
-            if (!IsRejected(answer))
-            {
-                pace.AwaitsSnapshot = false;
-                MoreToSend?.Invoke();
-            }
-
-            return Uncounted(answer);
+            return await PollForSnapshotAsync(reader, pace, token);
         }
 
         var list = new EngineEntry[entries.Count];
@@ -105,6 +79,51 @@ internal sealed partial class EngineLog
         }
 
         return result;
+    }
+
+    private async ValueTask<TResult> SendSnapshotAsync<TResult>(
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader,
+        LinkPace pace,
+        long startIndex,
+        CancellationToken token
+    )
+    {
+        if (_store.Snapshot is not { } snapshot || snapshot.Index < startIndex)
+        {
+            throw new ArgumentOutOfRangeException(nameof(startIndex), startIndex, "no such entry");
+        }
+
+        var entry = pace.OffersSnapshot ? EngineEntry.Offer(snapshot) : new(snapshot);
+        try
+        {
+            return Uncounted(
+                HasSnapshot(
+                    await pace.SendSnapshotAsync(
+                        reader.ReadAsync<EngineEntry, EngineEntry[]>([entry], snapshot.Index, token)
+                    )
+                )
+            );
+        }
+        finally
+        {
+            _offersSnapshots = pace.OffersSnapshot;
+        }
+    }
+
+    private async ValueTask<TResult> PollForSnapshotAsync<TResult>(
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader,
+        LinkPace pace,
+        CancellationToken token
+    )
+    {
+        var answer = await reader.ReadAsync<EngineEntry, EngineEntry[]>([], null, token);
+        if (!IsRejected(answer))
+        {
+            pace.AwaitsSnapshot = false;
+            MoreToSend?.Invoke();
+        }
+
+        return Uncounted(answer);
     }
 
     private static bool IsRejected<TResult>(TResult result) =>

@@ -106,13 +106,18 @@ internal sealed class AuditCheck(string path)
     {
         database.Execute(
             $"""
-            insert into ownership_rows select slot, token, owner, kind, cause, why, from_ms, started_ms, null, null, null from kept.ownership
+            insert into ownership_rows select slot, token, owner, kind, cause, why, from_ms, started_ms,
+                null, null, null from kept.ownership
                 where token <= {begin} and (until_idx is null or until_idx > {begin});
-            insert into ownership_rows select slot, max(token), owner, kind, cause, why, from_ms, started_ms, until_idx, until_ms, until_cause from kept.ownership
-                where token <= {begin} and until_idx <= {begin} and slot not in (select slot from ownership) group by slot;
-            insert into outage_rows select slot, from_idx, from_ms, silence_ms, cause, why, null, null, null from kept.outages
+            insert into ownership_rows select slot, max(token), owner, kind, cause, why, from_ms, started_ms,
+                until_idx, until_ms, until_cause from kept.ownership
+                where token <= {begin} and until_idx <= {begin} and slot not in (select slot from ownership)
+                group by slot;
+            insert into outage_rows select slot, from_idx, from_ms, silence_ms, cause, why, null, null, null
+                from kept.outages
                 where from_idx <= {begin} and (until_idx is null or until_idx > {begin});
-            insert into node_intervals select node, from_idx, from_ms, status, standby, why, null, null from kept.node_intervals
+            insert into node_intervals select node, from_idx, from_ms, status, standby, why, null, null
+                from kept.node_intervals
                 where from_idx <= {begin} and (until_idx is null or until_idx > {begin});
             """
         );

@@ -92,8 +92,10 @@ internal static class AuditRetention
             $"""
             delete from ownership_rows where until_idx <= {upTo};
             delete from outage_rows where until_idx <= {upTo};
-            update ownership_rows set why = (select reason from event_rows where id = why) where typeof(why) = 'integer' and why < {end};
-            update outage_rows set why = (select reason from event_rows where id = why) where typeof(why) = 'integer' and why < {end};
+            update ownership_rows set why = (select reason from event_rows where id = why)
+                where typeof(why) = 'integer' and why < {end};
+            update outage_rows set why = (select reason from event_rows where id = why)
+                where typeof(why) = 'integer' and why < {end};
             delete from node_intervals where until_idx <= {upTo};
             delete from needs where until_idx <= {upTo};
             delete from bad_checks where until_idx <= {upTo};

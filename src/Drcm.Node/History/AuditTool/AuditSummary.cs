@@ -85,18 +85,20 @@ internal sealed record AuditSummary(
                         members.Max(s => movesOf[s].Count()),
                         members.Sum(s => failures[s].Count())
                     );
-            return line is null ? null : line with { OwnerChanges = members.Max(OwnerChanges) };
+            return line is null
+                ? null
+                : line with { OwnerChanges = members.Max(s => OwnerChanges(history, question, span, s)) };
         }
+    }
 
-        int OwnerChanges(string slot)
-        {
-            var all = history
-                .Ownership(slot, span)
-                .Prepend(history.NewestOwnership(slot, span.After))
-                .OfType<OwnershipRow>()
-                .ToArray();
-            return all.Zip(all.Skip(1)).Count(p => p.First.Owner != p.Second.Owner && question.IsAbout(p.Second));
-        }
+    private static int OwnerChanges(AuditQueries history, AuditQuestion question, AuditSpan span, string slot)
+    {
+        var all = history
+            .Ownership(slot, span)
+            .Prepend(history.NewestOwnership(slot, span.After))
+            .OfType<OwnershipRow>()
+            .ToArray();
+        return all.Zip(all.Skip(1)).Count(p => p.First.Owner != p.Second.Owner && question.IsAbout(p.Second));
     }
 
     private static bool IsDatabase(string slot) => SlotId.TryParse(slot, out var id) && id.Resource.Kind.IsDatabase();

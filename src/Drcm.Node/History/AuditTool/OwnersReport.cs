@@ -46,6 +46,16 @@ internal static class OwnersReport
             )
         )
             return;
+        PrintText(history, question, owners, output);
+    }
+
+    private static void PrintText(
+        AuditQueries history,
+        AuditQuestion question,
+        OwnershipRow[] owners,
+        TextWriter output
+    )
+    {
         output.Write(
             $"Owners from {TimelineReport.Stamp(question.Since)} to {TimelineReport.Stamp(question.Until)}\n\n"
         );

@@ -86,7 +86,8 @@ internal static partial class PosixTimeZone
 
     [GeneratedRegex(
         @"^(?<name>[A-Za-z]{3,}|"
-            + @"<[A-Za-z0-9+-]{3,}>)(?<sign>[+-]?)(?<hours>\d{1,2})(:(?<minutes>\d\d)(:(?<seconds>\d\d))?)?((?<summer>[A-Za-z]{3,}|"
+            + @"<[A-Za-z0-9+-]{3,}>)(?<sign>[+-]?)(?<hours>\d{1,2})(:(?<minutes>\d\d)(:(?<seconds>\d\d))?)?"
+            + @"((?<summer>[A-Za-z]{3,}|"
             + @"<[A-Za-z0-9+-]{3,}>)[^,\s]*(?<rule>,\S+)?)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000

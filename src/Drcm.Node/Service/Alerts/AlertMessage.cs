@@ -70,8 +70,11 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
     private static bool IsOfDatabase(AlertItem item) =>
         SlotId.TryParse(item.Subject, out var slot) && slot.Resource.Kind.IsDatabase();
 
-    private static string IdOf(ImmutableArray<string> parts) =>
-        $"drcm-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))).AsSpan(0, IdBytes))}";
+    private static string IdOf(ImmutableArray<string> parts)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts)));
+        return $"drcm-{Convert.ToHexStringLower(hash.AsSpan(0, IdBytes))}";
+    }
 }
 
 /// <summary>The state of a mail between two attempts. A relay accepts or refuses each recipient separately.</summary>

@@ -216,8 +216,8 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         [SuppressMessage(
             "Security",
             "CA5359",
-            Justification = "Only where plain text would be taken as well; nothing secret goes that way, the reader refuses a "
-                + "user without tls."
+            Justification = "Only where plain text would be taken as well; nothing secret goes that way, "
+                + "the reader refuses a user without tls."
         )]
         public TolerantClient(AlertTls tls)
         {

@@ -27,8 +27,10 @@ internal sealed record DatabaseInspection(
           (select string_agg(name, ' ' order by name) from pg_settings where name = 'hba_file'
             or (name = 'wal_log_hints' and setting = 'off') or (name = 'listen_addresses' and source = 'default')
             or ({OverridingSettings.Condition})),
-          (select string_agg(name || '=' || setting, ',' order by name) from pg_settings where name in {ServerLimits.Names}),
-          (select string_agg(distinct l, ',') from pg_database, unnest(array[datcollate::text, datctype::text]) l where datallowconn)
+          (select string_agg(name || '=' || setting, ',' order by name) from pg_settings
+            where name in {ServerLimits.Names}),
+          (select string_agg(distinct l, ',') from pg_database, unnest(array[datcollate::text, datctype::text]) l
+            where datallowconn)
         """;
 
     /// <summary>What ends or is lost when the database begins.</summary>
@@ -85,20 +87,7 @@ internal sealed record DatabaseInspection(
             timeline,
             [.. facts[5]!.Split(' ')],
             server.Unit() ?? "",
-            new PostgresNeeds(
-                self,
-                row.Cluster,
-                files.Version,
-                server.Port,
-                long.Parse(facts[1]!, CultureInfo.InvariantCulture),
-                facts[3]!,
-                [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
-            )
-            {
-                Minimums = [.. facts[6]!.Split(',')],
-                Locales = [.. facts[7]!.Split(',')],
-                Access = HostDifferences.NeededAccess(files),
-            }
+            NeedsOf(self, row, files, server, facts)
         )
         {
             Tablespaces = await Tablespace.OfAsync(session, cancellationToken),
@@ -113,12 +102,34 @@ internal sealed record DatabaseInspection(
         };
     }
 
+    private static PostgresNeeds NeedsOf(
+        string self,
+        PostgresDefinition row,
+        DatabaseFiles files,
+        Postmaster server,
+        string?[] facts
+    ) =>
+            new(
+                self,
+                row.Cluster,
+                files.Version,
+                server.Port,
+                long.Parse(facts[1]!, CultureInfo.InvariantCulture),
+                facts[3]!,
+                [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
+            )
+            {
+                Minimums = [.. facts[6]!.Split(',')],
+                Locales = [.. facts[7]!.Split(',')],
+                Access = HostDifferences.NeededAccess(files),
+            };
+
     /// <summary>Files with which the data would not become a primary again after their start as a replica.</summary>
     private static IEnumerable<string> LeftOvers(DatabaseFiles files, int timeline)
     {
         if (File.Exists(files.OwnSettings))
-            yield return $"{files.OwnSettings} is left from an earlier database of drcm. If no other node has newer rows, "
-                + "remove it, and restart PostgreSQL";
+            yield return $"{files.OwnSettings} is left from an earlier database of drcm. If no other node "
+                + "has newer rows, remove it, and restart PostgreSQL";
         if (TimelineFile.Newest(files) is var newest && newest > timeline)
         {
             yield return $"PostgreSQL runs on timeline {timeline}, but knows of timeline {newest}: "

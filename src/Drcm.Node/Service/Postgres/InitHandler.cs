@@ -73,14 +73,7 @@ internal sealed class InitHandler
             return (plan with { WhyNot = [.. refused.Select(r => r.Sentence)] }, null);
         var topology = Topology.Of(state.Definition!);
         var row = (PostgresDefinition)topology.Resources[id];
-        NodeDefinition[] nodes =
-        [
-            .. topology
-                .SlotsOf(id)
-                .SelectMany(s => topology.Slots[s].Candidates)
-                .Distinct()
-                .Select(c => topology.Definition.Nodes[c]),
-        ];
+        var nodes = CandidatesOf(topology, id);
         try
         {
             var address = nodes.First(n => n.Id == _self).KeepAliveAddresses[0];
@@ -128,6 +121,15 @@ internal sealed class InitHandler
             return (plan with { WhyNot = [e.Message] }, null);
         }
     }
+
+    private static NodeDefinition[] CandidatesOf(Topology topology, ResourceId id) =>
+        [
+            .. topology
+                .SlotsOf(id)
+                .SelectMany(s => topology.Slots[s].Candidates)
+                .Distinct()
+                .Select(c => topology.Definition.Nodes[c]),
+        ];
 
     private async Task<PostgresHost> AskAsync(NodeId node, DatabaseInspection own, CancellationToken cancellationToken)
     {

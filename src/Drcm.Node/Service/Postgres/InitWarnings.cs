@@ -20,28 +20,34 @@ internal static class InitWarnings
         """;
 
     private const string Slots = """
-        select 'The replication slot ' || slot_name || ' stays on this node: after a move or a takeover, its consumer finds none'
-          || case when slot_type = 'physical' then '. A replica on a node no longer uses it: then drop it, or it keeps all WAL' else '' end
+        select 'The replication slot ' || slot_name
+          || ' stays on this node: after a move or a takeover, its consumer finds none'
+          || case when slot_type = 'physical'
+            then '. A replica on a node no longer uses it: then drop it, or it keeps all WAL' else '' end
         from pg_replication_slots where not temporary order by 1
         """;
 
     /// <summary>What drcm would set in the same way, and what it passes on.</summary>
     private const string Unchanged = """
-        (name in ('hba_file', 'config_file', 'data_directory') or (name, setting) in (('hot_standby', 'on'), ('wal_log_hints', 'on'),
-          ('restart_after_crash', 'off'), ('wal_retrieve_retry_interval', '100'), ('recovery_target_timeline', 'latest'),
-          ('recovery_min_apply_delay', '0')))
+        (name in ('hba_file', 'config_file', 'data_directory')
+          or (name, setting) in (('hot_standby', 'on'), ('wal_log_hints', 'on'),
+          ('restart_after_crash', 'off'), ('wal_retrieve_retry_interval', '100'),
+          ('recovery_target_timeline', 'latest'), ('recovery_min_apply_delay', '0')))
         """;
 
     /// <summary>The site's values that end. <c>primary_conninfo</c> may have a password.</summary>
     private static readonly string Overridden = $"""
-        select name || case when name = 'primary_conninfo' then '' else ' = ' || quote_literal(current_setting(name)) end
-          || coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') || ' has no effect from then on, because drcm '
+        select name || case when name = 'primary_conninfo' then ''
+            else ' = ' || quote_literal(current_setting(name)) end
+          || coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line')
+          || ' has no effect from then on, because drcm '
           || case when is_decided then 'decides it' else 'starts PostgreSQL; put it into postgresql.conf' end
         from (select *, name in ({string.Join(
             ", ",
             OverridingSettings.Names.Select(n => $"'{n}'")
         )}) as is_decided from pg_settings) s
-        where (source = 'command line' or (is_decided and setting <> '' and sourcefile is not null)) and not {Unchanged} order by name
+        where (source = 'command line' or (is_decided and setting <> '' and sourcefile is not null))
+          and not {Unchanged} order by name
         """;
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>

@@ -133,8 +133,8 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
     private static string Advice(ConfigSummary summary)
     {
         if (Unbounded(summary).ToArray() is { Length: > 0 } unbounded)
-            return $"self_fence = watchdog, or a fence line for each node: then {string.Join(", ", unbounded)} is taken "
-                + "over after a crash (docs/fencing.md)";
+            return $"self_fence = watchdog, or a fence line for each node: then {string.Join(", ", unbounded)} "
+                + "is taken over after a crash (docs/fencing.md)";
         if (!summary.WithoutBackup.IsEmpty)
             return $"a backup for {summary.WithoutBackup[0]} on another node";
         return summary.Voters.Length % 2 == 0

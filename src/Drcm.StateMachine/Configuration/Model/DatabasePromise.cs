@@ -35,8 +35,12 @@ internal static class DatabasePromise
             ? database.RemoteNodes.IsEmpty
                 ? "one copy: if its disk breaks, all rows are lost"
                 : "no replica takes over"
-            : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the replica is" : "all replicas are") : OfMany(database))}"
-                + $"{Takeover(definition)}";
+            : OfSync(database, nodes.Length) + Takeover(definition);
+
+    private static string OfSync(DatabaseDefinition database, int nodes) =>
+        database.SyncCopies == 1
+            ? OfOne(database.Sync, nodes == 2 ? "the replica is" : "all replicas are")
+            : OfMany(database);
 
     private static string OfOne(SyncMode sync, string others) =>
         sync == SyncMode.Always

@@ -53,31 +53,42 @@ internal static class HostNames
             }
             if (resource is not ApplicationDefinition application)
                 continue;
-            if (!hasUser(application.User))
-                yield return Diagnostic.Warning(
-                    sources.Of(resource.Id, "user:group"),
-                    $"this host has no user {application.User}",
-                    $"useradd {ShellWords.Quoted(application.User)}, or correct the name"
-                ) with
-                {
-                    Prevents = resource.Id,
-                };
-            // A path with a blank that is not quoted has its own finding.
-            if (
-                ScriptWords.First(application.StartProgram) is ['/', ..] program
-                && host.Stat(program) is null
-                && host.Stat(application.StartProgram) is null
-            )
-                yield return Diagnostic.Warning(
-                    sources.Of(resource.Id, "start_program"),
-                    $"this host has no {program}, which starts {resource.Id}",
-                    "install it, or correct the path"
-                ) with
-                {
-                    Prevents = resource.Id,
-                    Missing = program,
-                };
+            foreach (var warning in CheckApplication(application, hasUser, sources, host))
+                yield return warning;
         }
+    }
+
+    private static IEnumerable<Diagnostic> CheckApplication(
+        ApplicationDefinition application,
+        Func<string, bool> hasUser,
+        SourceMap sources,
+        IHostFacts host
+    )
+    {
+        if (!hasUser(application.User))
+            yield return Diagnostic.Warning(
+                sources.Of(application.Id, "user:group"),
+                $"this host has no user {application.User}",
+                $"useradd {ShellWords.Quoted(application.User)}, or correct the name"
+            ) with
+            {
+                Prevents = application.Id,
+            };
+        // A path with a blank that is not quoted has its own finding.
+        if (
+            ScriptWords.First(application.StartProgram) is ['/', ..] program
+            && host.Stat(program) is null
+            && host.Stat(application.StartProgram) is null
+        )
+            yield return Diagnostic.Warning(
+                sources.Of(application.Id, "start_program"),
+                $"this host has no {program}, which starts {application.Id}",
+                "install it, or correct the path"
+            ) with
+            {
+                Prevents = application.Id,
+                Missing = program,
+            };
     }
 
     /// <summary>Addresses in <c>keep_alive_ip</c> that this host lacks. The daemon listens on those that exist, and

@@ -14,10 +14,7 @@ internal static class FenceReader
         if (words.IsEmpty)
             return null;
         var agent = words[0].Text;
-        if (
-            agent.Contains('=', StringComparison.Ordinal)
-            || (agent.Contains('/', StringComparison.Ordinal) && !agent.StartsWith('/'))
-        )
+        if (!IsNameOrAbsolutePath(agent))
         {
             node.Bag.Error(
                 words[0].At,
@@ -71,6 +68,10 @@ internal static class FenceReader
             node.Bag.Error(word.At, what, $"{remedy}; fence is left out");
         }
     }
+
+    private static bool IsNameOrAbsolutePath(string agent) =>
+        !agent.Contains('=', StringComparison.Ordinal)
+        && (!agent.Contains('/', StringComparison.Ordinal) || agent.StartsWith('/'));
 
     private static bool IsDelay(string value, out TimeSpan delay)
     {

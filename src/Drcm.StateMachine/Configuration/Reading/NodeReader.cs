@@ -177,12 +177,14 @@ internal sealed class NodeReader(
         }
         var (home, nickname) = (new NodeId(token.Text[..colon].TrimEnd()), token.Text[(colon + 1)..].TrimStart());
         if (!known.Contains(home))
+        {
+            var similar = known.FirstOrDefault(n => n.Value.Equals(home.Value, StringComparison.OrdinalIgnoreCase));
             bag.Error(
                 token.At,
                 $"{key} of {node.Id} names the unknown node {Diagnostic.Shown(home.Value)}",
-                $"write {known.FirstOrDefault(n => n.Value.Equals(home.Value, StringComparison.OrdinalIgnoreCase)).Value ?? "the nodename of a [CM_NODE]"}"
-                    + "; it is left out"
+                $"write {similar.Value ?? "the nodename of a [CM_NODE]"}; it is left out"
             );
+        }
         else if (home == node.Id)
             bag.Error(
                 token.At,

@@ -75,8 +75,10 @@ public static class DiskLoss
         else if (!isMarked && !known.Outdated.ContainsKey(node))
             plan.Refuse(
                 RefusalCode.Unchanged,
-                $"the copy of {disk} on {node} is not "
-                    + $"outdated{(fault is null ? $": nothing is lost if {node} takes over" : $", but {node} cannot use it: {fault}")}"
+                $"the copy of {disk} on {node} is not outdated"
+                    + (fault is null
+                        ? $": nothing is lost if {node} takes over"
+                        : $", but {node} cannot use it: {fault}")
             );
         else if (newest.ToArray() is [var other, ..])
             plan.Refuse(

@@ -150,48 +150,70 @@ internal static class ReplicatedDisks
                         + $"{slot} moves as soon as {node} is declared down"
                 );
                 break;
-            case DiskNews.Behind
-                when plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner
-                    && plan.State.Nodes.GetValueOrDefault(owner)?.Status != NodeStatus.Up:
-                plan.Refuse($"{owner} is not up: it calls no copy outdated", slot);
-                break;
             case DiskNews.Behind:
-                plan.Emit(
-                    new DiskOutdated(disk, node, slot, at),
-                    $"the copy of {disk} on {node} misses writes: it is outdated until DRBD has copied them"
-                );
-                // A start that is tried again could mount this copy when its disk is back.
-                if (
-                    plan.State.Slots.GetValueOrDefault(slot) is { Phase: SlotPhase.Assigned } starting
-                    && starting.Owner == node
-                    && !Maintenance.Covers(plan.State, slot)
-                )
-                    plan.Emit(new SlotRevoked(slot, at), NoStart(node, slot, disk));
-                break;
-            case DiskNews.Outdated
-                when plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner
-                    && plan.State.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(owner) == true:
-                plan.Refuse(
-                    $"the copy of {disk} on {owner} may lack writes, so {owner} does not continue without {node}",
-                    slot
-                );
-                break;
-            case DiskNews.Outdated
-                when plan.State.Slots.TryGetValue(slot, out var held)
-                    && DiskRecords.Of(plan.State, held.HeldIdentity) is { } known
-                    && StaleCopies.IsUnwatched(plan.State, known, command.HasWatched):
-                plan.Refuse(
-                    $"{held.Owner} has not watched {node} all the time, which may have written to {disk} alone",
-                    slot
-                );
+                RecordBehind(plan, command);
                 break;
             case DiskNews.Outdated:
-                plan.Emit(
-                    new DiskOutdated(disk, node, slot, at),
-                    $"{slot} continues without {node}, whose copy of {disk} is outdated from now on"
-                );
+                DecideWritingAlone(plan, command);
                 break;
         }
+    }
+
+    private static void RecordBehind(Plan plan, ReportDisk command)
+    {
+        var (disk, node, slot, at) = (command.Disk, command.Node, command.Slot, command.At);
+        if (
+            plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner
+            && plan.State.Nodes.GetValueOrDefault(owner)?.Status != NodeStatus.Up
+        )
+        {
+            plan.Refuse($"{owner} is not up: it calls no copy outdated", slot);
+            return;
+        }
+        plan.Emit(
+            new DiskOutdated(disk, node, slot, at),
+            $"the copy of {disk} on {node} misses writes: it is outdated until DRBD has copied them"
+        );
+        // A start that is tried again could mount this copy when its disk is back.
+        if (
+            plan.State.Slots.GetValueOrDefault(slot) is { Phase: SlotPhase.Assigned } starting
+            && starting.Owner == node
+            && !Maintenance.Covers(plan.State, slot)
+        )
+            plan.Emit(new SlotRevoked(slot, at), NoStart(node, slot, disk));
+    }
+
+    /// <summary>Decides whether the owner may write without its peer, whose copy is then outdated.</summary>
+    private static void DecideWritingAlone(Plan plan, ReportDisk command)
+    {
+        var (disk, node, slot, at) = (command.Disk, command.Node, command.Slot, command.At);
+        if (
+            plan.State.Slots.GetValueOrDefault(slot)?.Owner is { } owner
+            && plan.State.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(owner) == true
+        )
+        {
+            plan.Refuse(
+                $"the copy of {disk} on {owner} may lack writes, so {owner} does not continue without {node}",
+                slot
+            );
+            return;
+        }
+        if (
+            plan.State.Slots.TryGetValue(slot, out var held)
+            && DiskRecords.Of(plan.State, held.HeldIdentity) is { } known
+            && StaleCopies.IsUnwatched(plan.State, known, command.HasWatched)
+        )
+        {
+            plan.Refuse(
+                $"{held.Owner} has not watched {node} all the time, which may have written to {disk} alone",
+                slot
+            );
+            return;
+        }
+        plan.Emit(
+            new DiskOutdated(disk, node, slot, at),
+            $"{slot} continues without {node}, whose copy of {disk} is outdated from now on"
+        );
     }
 
     /// <summary>A node takes its only peer for the other node of cm.cfg, because DRBD 8.4 does not name it.</summary>

@@ -32,8 +32,8 @@ internal static class SplitBrainText
             CultureInfo.InvariantCulture,
             $"{one.Node} has changed up to {first.OutOfSync} KiB alone, {other.Node} up to {second.OutOfSync} KiB"
         );
-        return $"{disk.Disk} {was} written on two nodes while they were apart (split brain), and drcm keeps both copies: "
-            + $"{amounts}. "
+        return $"{disk.Disk} {was} written on two nodes while they were apart (split brain), "
+            + $"and drcm keeps both copies: {amounts}. "
             + $"{test}{History(disk)}. "
             + "Keeping one copy overwrites the changes of the other for good, so first save the files that you need. "
             + $"{Keep(disk, one, other)}. {Keep(disk, other, one)}";

@@ -83,8 +83,8 @@ internal static class WhyNode
         if (heard?.Report.Trouble is { Length: > 0 } trouble)
             yield return $"it reports trouble: {trouble}";
         if (node.Status != NodeStatus.Down && Suspicion.Of(state, view, node) is { By.Length: > 0 } suspicion)
-            yield return $"{Words.List(suspicion.By)} did not acknowledge it for D; {state.Majority} of {state.Voters.Count} "
-                + "voters together declare it down";
+            yield return $"{Words.List(suspicion.By)} did not acknowledge it for D; "
+                + $"{state.Majority} of {state.Voters.Count} voters together declare it down";
         var decision = Decider.Decide(state, new Observe(view));
         var own = decision.Events.Where(e =>
             facts.IsLeading
@@ -104,8 +104,8 @@ internal static class WhyNode
         if (node.OriginalSince is not null)
         {
             yield return $"its host is upgraded to drcm: the resources that {node.Id} is listed for start at once";
-            yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once that program and its resources are stopped "
-                + $"there: other nodes may start the resources that {node.Id} is listed for";
+            yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once that program and its "
+                + $"resources are stopped there: other nodes may start the resources that {node.Id} is listed for";
             yield break;
         }
         if (state.Definition!.Nodes.FirstOrDefault(n => n.Id == node.Id) is not { IsActive: true })

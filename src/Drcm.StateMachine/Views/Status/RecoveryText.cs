@@ -19,8 +19,8 @@ public static class RecoveryText
             $"The log of {plan.Node} ends at index "
                 + $"{plan.Applied}{(plan.NewestAt is { } at ? $", written at {TimeText.Short(at, now)}" : "")}."
         );
-        yield return $"Lost: everything that the cluster decided after that without {string.Join(" and ", plan.Remaining)}, "
-            + "and files that only the missing hosts have.";
+        yield return "Lost: everything that the cluster decided after that without "
+            + $"{string.Join(" and ", plan.Remaining)}, and files that only the missing hosts have.";
         var starts = plan.Starts.Select(slot => slot.Split('@')[0]);
         foreach (var database in starts.Where(name => ResourceId.TryParse(name, out var id) && id.Kind.IsDatabase()))
             yield return $"Lost: rows of {database} that only the missing hosts have, also acknowledged ones. "

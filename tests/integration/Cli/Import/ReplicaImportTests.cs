@@ -62,7 +62,7 @@ public sealed class ReplicaImportTests
     public void Patroni_AliasesOfAliases_AreRefused() =>
         AssertRefused(
             "a0: &a0 x\n"
-                + $"{string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n"))}",
+                + string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n")),
             "more than 10000 settings"
         );
 

@@ -37,7 +37,8 @@ public sealed class PlannedOutageTests : IDisposable
         _file.Change(
             """
             insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output)
-            select until_ms, substr(slot, 1, instr(slot, '@') - 1), 'stop', token, 'succeeded', 10000, '' from ownership where until_cause in ('standby', 'failback')
+            select until_ms, substr(slot, 1, instr(slot, '@') - 1), 'stop', token, 'succeeded', 10000, ''
+            from ownership where until_cause in ('standby', 'failback')
             """
         );
 

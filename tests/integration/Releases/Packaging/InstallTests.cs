@@ -177,9 +177,12 @@ public sealed class InstallTests : IDisposable
         await ShellAsync(
             $$"""
             cd {{_host.Root}}; mkdir -p before/drcm/crontabs before/drcm/my_cluster_conf etc/drcm/crontabs etc/sysconfig
-            echo jobs >before/drcm/crontabs/user_crons; echo mine >before/drcm/my_cluster_conf/my_cluster_info.sh; chmod 770 before/drcm/my_cluster_conf; echo ARGS=--debug >before/sysconfig
-            echo old >before/drcm/crontabs/shipped; echo new >etc/drcm/crontabs/shipped; echo other >etc/drcm/crontabs/shipped.rpmsave
-            mkdir etc/drcm/my_cluster_conf; echo mine >etc/drcm/my_cluster_conf/my_cluster_info.sh.rpmsave; echo ARGS=--debug >etc/sysconfig/drcm_server.rpmsave
+            echo jobs >before/drcm/crontabs/user_crons; echo mine >before/drcm/my_cluster_conf/my_cluster_info.sh
+            chmod 770 before/drcm/my_cluster_conf; echo ARGS=--debug >before/sysconfig
+            echo old >before/drcm/crontabs/shipped; echo new >etc/drcm/crontabs/shipped
+            echo other >etc/drcm/crontabs/shipped.rpmsave
+            mkdir etc/drcm/my_cluster_conf; echo mine >etc/drcm/my_cluster_conf/my_cluster_info.sh.rpmsave
+            echo ARGS=--debug >etc/sysconfig/drcm_server.rpmsave
             . {{Script("service.sh")}}; drcm_systemd() { false; }; drcm_succeed {{before}} {{_host.Root}}
             """
         );

@@ -80,7 +80,8 @@ public sealed class VersionBuildTests : IDisposable
             $"""
             [ -e .git ] || git init -q -b main
             git add .gitattributes Directory.Build.props packaging
-            GIT_COMMITTER_DATE='{time} +0500' git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m next
+            GIT_COMMITTER_DATE='{time} +0500' git -c user.name=a -c user.email=a@example.com \
+                commit -q --allow-empty -m next
             git rev-parse HEAD
             """
         );

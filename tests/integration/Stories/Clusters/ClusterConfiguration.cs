@@ -11,6 +11,13 @@ internal static class ClusterConfiguration
     /// <summary>The account of the applications. Every Linux has it, and it has no privileges.</summary>
     public const string OtherUser = "nobody";
 
+    /// <summary>The arguments by which pgrep and pkill find the application.</summary>
+    private const string Worker = $"-u {OtherUser} -f ^worker1";
+
+    private const string StartWorker =
+        "(exec -a worker1 sleep infinity) >/dev/null 2>&1 & "
+        + $"until pgrep {Worker} >/dev/null; do sleep 0.01; done";
+
     private static readonly string[] OnlyOnNode1 = ["service:web1", "application:worker1", "filesystem:data1"];
 
     /// <summary>The floating address whose home is that node.</summary>
@@ -49,7 +56,7 @@ internal static class ClusterConfiguration
             {string.Join('\n', services.Select(s => $"{s}, {s}, /etc/drcm/resources/{s}.sh"))}
 
             [CM_APPLICATIONS]
-            worker1, {OtherUser}:nogroup, (exec -a worker1 sleep infinity) >/dev/null 2>&1 & until pgrep -u {OtherUser} -f ^worker1 >/dev/null; do sleep 0.01; done, pkill -u {OtherUser} -f ^worker1 || true, pgrep -u {OtherUser} -f ^worker1
+            worker1, {OtherUser}:nogroup, {StartWorker}, pkill {Worker} || true, pgrep {Worker}
 
             [CM_FILESYSTEMS]
             data1, tmpfs, /var/data1, /etc/drcm/resources/nfs.sh --type tmpfs

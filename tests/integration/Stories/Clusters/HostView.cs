@@ -8,7 +8,8 @@ namespace Drcm.Integration.Tests.Stories.Clusters;
 internal sealed record HostView(ImmutableArray<string> Resources, ImmutableSortedDictionary<string, int> Processes)
 {
     private const string Look = """
-        ip -o -4 addr show dev eth0 | awk '{ split($4, a, "/"); if (split(a[1], b, ".") == 4 && b[4] > 100) print "ip:front" b[4] - 100 }'
+        ip -o -4 addr show dev eth0 |
+            awk '{ split($4, a, "/"); if (split(a[1], b, ".") == 4 && b[4] > 100) print "ip:front" b[4] - 100 }'
         for file in /etc/cron.d/jobs*; do [ ! -e "$file" ] || echo "cron:${file##*/}"; done
         awk '$5 ~ "^/var/data" { print "filesystem:" substr($5, 6) }' /proc/self/mountinfo
         ps -e -o pid=,user=,args= | awk '

@@ -61,7 +61,8 @@ internal sealed class ContractCluster(ClusterOfHosts hosts, DrbdHosts drbd, Cont
             install -d -o {PostgresProgram.Account} /var/copied
             [ "$1" = 1 ] || exit 0
             {Subject.Postgres}initdb --no-sync --auth=peer --locale=C --encoding=UTF8 --wal-segsize=1 /var/copied/data1
-            printf '%s\n' "unix_socket_directories = '/var/copied'" 'shared_buffers = 16MB' 'dynamic_shared_memory_type = mmap' >>/var/copied/data1/postgresql.conf
+            printf '%s\n' "unix_socket_directories = '/var/copied'" 'shared_buffers = 16MB' \
+                'dynamic_shared_memory_type = mmap' >>/var/copied/data1/postgresql.conf
             {Subject.Postgres}pg_ctl start -D /var/copied/data1 -l /var/copied/first.log
             {Subject.Psql} 'create table rows ()'
             """;

@@ -9,26 +9,26 @@ internal static class ContractTable
     /// the changed row says; <c>s</c> a standby runs; <c>.</c> it is absent; <c>-</c> the host is off. If words follow,
     /// the command has to refuse and to name them.</summary>
     private const string Text = """
-        operation         | ip       | filesystem | drbd     | service  | cron     | application | postgres
-        Restart           | N..      | N..        | N..      | N..      | N..      | N..         | =ss drcm postgres restart
-        Stop              | ...      | ...        | ...      | ...      | ...      | ...         | ...
-        Start             | R..      | R..        | R..      | R..      | R..      | R..         | Rss
-        Move              | .R.      | .R.        | .R.      | .R.      | .R.      | .R.         | sRs
-        CancelMove        | R..      | R..        | R..      | R..      | R..      | R..         | Rss
-        Standby           | .R.      | .R.        | .R.      | .R.      | .R.      | .R.         | sRs
-        Activate          | R..      | R..        | R..      | R..      | R..      | R..         | Rss
-        Maintenance       | ...      | ...        | ...      | ...      | ...      | ...         | .ss
-        EndMaintenance    | R..      | R..        | R..      | R..      | R..      | R..         | Rss
-        ChangeRow         | C..      | C..        | C..      | C..      | C..      | C..         | =ss drcm postgres init
-        Rollback          | R..      | R..        | R..      | R..      | R..      | R..         | =ss
-        StopDaemon        | .R.      | .R.        | .R.      | .R.      | .R.      | .R.         | sRs
-        StartDaemon       | R..      | R..        | R..      | R..      | R..      | R..         | Rss
-        Shutdown          | .R.      | .R.        | .R.      | .R.      | .R.      | .R.         | .Rs
-        RemoveNode        | .R.      | .R.        | .R.      | .R.      | .R.      | .R.         | .Rs
-        RemoveRow         | ...      | ...        | ...      | ...      | ...      | ...         | ...
-        Upgrade           | =..      | =..        | =..      | =..      | =..      | =..         | =ss
-        Recover           | -R-      | -R-        | -R-      | -R-      | -R-      | -R-         | -R-
-        TwoNodes          | -R       | -R         | -R       | -R       | -R       | -R          | -R
+        operation         | ip   | filesystem | drbd | service  | cron | application | postgres
+        Restart           | N..  | N..        | N..  | N..      | N..  | N..         | =ss drcm postgres restart
+        Stop              | ...  | ...        | ...  | ...      | ...  | ...         | ...
+        Start             | R..  | R..        | R..  | R..      | R..  | R..         | Rss
+        Move              | .R.  | .R.        | .R.  | .R.      | .R.  | .R.         | sRs
+        CancelMove        | R..  | R..        | R..  | R..      | R..  | R..         | Rss
+        Standby           | .R.  | .R.        | .R.  | .R.      | .R.  | .R.         | sRs
+        Activate          | R..  | R..        | R..  | R..      | R..  | R..         | Rss
+        Maintenance       | ...  | ...        | ...  | ...      | ...  | ...         | .ss
+        EndMaintenance    | R..  | R..        | R..  | R..      | R..  | R..         | Rss
+        ChangeRow         | C..  | C..        | C..  | C..      | C..  | C..         | =ss drcm postgres init
+        Rollback          | R..  | R..        | R..  | R..      | R..  | R..         | =ss
+        StopDaemon        | .R.  | .R.        | .R.  | .R.      | .R.  | .R.         | sRs
+        StartDaemon       | R..  | R..        | R..  | R..      | R..  | R..         | Rss
+        Shutdown          | .R.  | .R.        | .R.  | .R.      | .R.  | .R.         | .Rs
+        RemoveNode        | .R.  | .R.        | .R.  | .R.      | .R.  | .R.         | .Rs
+        RemoveRow         | ...  | ...        | ...  | ...      | ...  | ...         | ...
+        Upgrade           | =..  | =..        | =..  | =..      | =..  | =..         | =ss
+        Recover           | -R-  | -R-        | -R-  | -R-      | -R-  | -R-         | -R-
+        TwoNodes          | -R   | -R         | -R   | -R       | -R   | -R          | -R
         """;
 
     private static readonly string[][] Lines =

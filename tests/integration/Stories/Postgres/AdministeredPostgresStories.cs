@@ -22,7 +22,9 @@ public sealed class AdministeredPostgresStories
         echo "\$*" >>/run/calls
         case \$1 in
         is-system-running) cat /run/state ;;
-        restart) PATH=$PATH owner pg_ctl start -w -D $PGDATA -l $PGDATA.log -o '-c shared_preload_libraries=' >/dev/null ;;
+        restart)
+            PATH=$PATH owner pg_ctl start -w -D $PGDATA -l $PGDATA.log -o '-c shared_preload_libraries=' >/dev/null
+            ;;
         esac
         .
         chmod 755 /usr/local/sbin/systemctl
@@ -41,7 +43,10 @@ public sealed class AdministeredPostgresStories
         // The unit of the distribution would make this folder at each boot.
         await using var shop = await ShopCluster.StartAsync(
             ClusterTiming.Calm,
-            site: $"""{Systemd}{'\n'}echo "unix_socket_directories = '$PGHOST, /run/postgresql'" >>$PGDATA/postgresql.conf"""
+            site: $"""
+            {Systemd}
+            echo "unix_socket_directories = '$PGHOST, /run/postgresql'" >>$PGDATA/postgresql.conf
+            """
         );
         await shop.BeginAsync();
         Assert.Equal(PostgresProgram.Account, await ShopCluster.RunAsync(shop[1], "stat -c %U /run/postgresql"));

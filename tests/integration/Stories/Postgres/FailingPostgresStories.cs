@@ -157,7 +157,10 @@ public sealed class FailingPostgresStories
         await shop.Writer.EndAsync();
         await ShopCluster.RunAsync(
             shop[1],
-            """kill -STOP $(sql "select pid from pg_stat_activity where backend_type in ('background writer', 'autovacuum launcher')")"""
+            """
+            kill -STOP $(sql "select pid from pg_stat_activity
+                where backend_type in ('background writer', 'autovacuum launcher')")
+            """
         );
         await shop.Hosts.UntilAsync(
             "both replicas have all WAL",

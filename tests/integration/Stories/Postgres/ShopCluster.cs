@@ -39,7 +39,10 @@ internal sealed class ShopCluster : IAsyncDisposable
             owner() { {{CopiedDatabase.AsOwner}} "$@"; }
             sql() { owner psql -XAtc "$1" postgres; }
             server() { head -n 1 "$PGDATA/postmaster.pid"; }
-            signal() { kill "-$1" "$(server)"; for child in $(pgrep -P "$(server)"); do kill "-$1" "$child" || :; done; }
+            signal() {
+                kill "-$1" "$(server)"
+                for child in $(pgrep -P "$(server)"); do kill "-$1" "$child" || :; done
+            }
             backrest() { owner pgbackrest --config=/var/copied/pgbackrest.conf --stanza=shop "$@"; }
             drcm() { DOTNET_ROOT={{HostDaemon.DotnetRoot}} {{TestPrograms.Cli}} "$@"; }
             """;

@@ -172,7 +172,9 @@ public sealed class AgentMetadataTests
             <longdesc>By the schema of FenceAgentAPI.</longdesc>
             <vendor-url></vendor-url>
             <parameters>
-            	<parameter name="action" unique="0" required="1"><getopt mixed="-o, --action=[action]" /><content type="string" default="off" /></parameter>{parameters}
+            	<parameter name="action" unique="0" required="1">
+            		<getopt mixed="-o, --action=[action]" /><content type="string" default="off" />
+            	</parameter>{parameters}
             </parameters>
             <actions>{actions}</actions>
             </resource-agent>

@@ -63,8 +63,14 @@ public sealed class DrbdSetupTests
     {
         const string dump = """
             <config file="/etc/drbd.conf">
-                <resource name="a"><host name="h1"><volume vnr="0"><device minor="0">/dev/drbd0</device></volume><address family="ipv4" port="7789">192.0.2.1</address></host></resource>
-                <resource name="b"><host name="h1"><volume vnr="0"><device minor="1">/dev/drbd1</device></volume><address family="ipv4" port="7791">192.0.2.1</address></host></resource>
+                <resource name="a"><host name="h1">
+                    <volume vnr="0"><device minor="0">/dev/drbd0</device></volume>
+                    <address family="ipv4" port="7789">192.0.2.1</address>
+                </host></resource>
+                <resource name="b"><host name="h1">
+                    <volume vnr="0"><device minor="1">/dev/drbd1</device></volume>
+                    <address family="ipv4" port="7791">192.0.2.1</address>
+                </host></resource>
             </config>
             """;
         DrbdFile[] files = [.. DrbdFile.ReadAll(dump)];

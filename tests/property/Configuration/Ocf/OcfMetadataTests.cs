@@ -28,7 +28,10 @@ public sealed class OcfMetadataTests
         <shortdesc lang="en">data directory</shortdesc>
         <content type="string" default="" />
         </parameter>
-        <parameter name="port"><shortdesc lang="en">port</shortdesc><content type="integer" default="5432" /></parameter>
+        <parameter name="port">
+        <shortdesc lang="en">port</shortdesc>
+        <content type="integer" default="5432" />
+        </parameter>
         </parameters>
         <actions>
         <action name="start" timeout="120s" />

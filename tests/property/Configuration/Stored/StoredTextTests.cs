@@ -14,10 +14,14 @@ namespace Drcm.Property.Tests.Configuration.Stored;
 /// a cm.cfg.</summary>
 public sealed class StoredTextTests
 {
-    private const string Everything = """
+    private const string MailLogin = "tls=starttls, user=drcm, password_file=/etc/drcm/.auth/mail";
+
+    private const string ChatFilter = "severity=critical, events=node-down, only=a ip:web";
+
+    private const string Everything = $"""
         [CM_ALERTS]
-        mail, to=root ops@example.com, from=drcm@example.com, relay=mail.example.com:587, tls=starttls, user=drcm, password_file=/etc/drcm/.auth/mail
-        webhook, name=chat, url=https://chat.example.com/a\#b, secret_file=/etc/drcm/.auth/chat, severity=critical, events=node-down, only=a ip:web
+        mail, to=root ops@example.com, from=drcm@example.com, relay=mail.example.com:587, {MailLogin}
+        webhook, name=chat, url=https://chat.example.com/a\#b, secret_file=/etc/drcm/.auth/chat, {ChatFilter}
         exec, program=/usr/local/bin/page
         text, to=123@gateway.example.com, relay=mail, tls=none
         [CM_REPLICATION]

@@ -44,8 +44,10 @@ public sealed class MissingFieldTests
     public void Read_StatusWithoutLaterFields_CanBeShownAndWrittenAgain()
     {
         const string text = """
-            {"at":"2026-01-01T00:00:00+00:00","nodes":[],"slots":[],"counters":[],"cluster":{"node":"n1","version":"2.0.0-dev","has_quorum":true,"leader":"n1","term":1,
-            "leader_changes":0,"applied":1,"state_digest":"","config_matches":true,"in_maintenance":false,"lease_remaining_ms":1,"dead_after_ms":1}}
+            {"at":"2026-01-01T00:00:00+00:00","nodes":[],"slots":[],"counters":[],
+            "cluster":{"node":"n1","version":"2.0.0-dev","has_quorum":true,"leader":"n1","term":1,
+            "leader_changes":0,"applied":1,"state_digest":"","config_matches":true,"in_maintenance":false,
+            "lease_remaining_ms":1,"dead_after_ms":1}}
             """;
 
         var status = JsonSerializer.Deserialize(text, ControlJson.Default.ClusterStatus)!;

@@ -212,7 +212,10 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     private string Slots() =>
         manager.Slots is { } pattern
             ? $"LIKE '{pattern}'"
-            : $"IN ({string.Join(", ", _cluster.Nodes.Select(n => $"'{string.Concat(n.Name.ToLowerInvariant().Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'))}'"))})";
+            : $"IN ({string.Join(", ", _cluster.Nodes.Select(n => $"'{SlotNameOf(n.Name)}'"))})";
+
+    private static string SlotNameOf(string node) =>
+        string.Concat(node.ToLowerInvariant().Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'));
 
     /// <summary>The host in <c>10.0.0.1:5432</c>, in a URI, or in <c>host=n1 user=repmgr</c>.</summary>
     private static string HostOf(string text)

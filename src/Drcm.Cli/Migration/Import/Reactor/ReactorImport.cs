@@ -215,8 +215,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         var text = readUnit(unit);
         if (text is null)
             _left.Add($"{unit}: its file is not on this host, so ext4 is assumed in [CM_FILESYSTEMS]; correct it");
-        var target =
-            $"/{Uri.UnescapeDataString(unit[..^Mount.Length].Replace('-', '/').Replace("\\x", "%", StringComparison.Ordinal))}";
+        var escapedPath = unit[..^Mount.Length].Replace('-', '/').Replace("\\x", "%", StringComparison.Ordinal);
+        var target = $"/{Uri.UnescapeDataString(escapedPath)}";
         return Element(
             unit[..^Mount.Length].Replace("\\x2d", "-", StringComparison.Ordinal),
             "ocf",

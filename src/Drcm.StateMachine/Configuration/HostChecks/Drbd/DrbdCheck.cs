@@ -120,27 +120,8 @@ internal static class DrbdCheck
         }
         if (file.Option("options quorum") is not (null or "off"))
         {
-            if (file.Hosts.Length < 3)
-                yield return (
-                    $"{name} has a quorum and two hosts: the survivor of a power cut cannot take over",
-                    In("options { quorum off; }, or add a third host with disk none")
-                );
-            else if (!file.HasQuorum)
-                yield return (
-                    $"the quorum of {name} is no majority of its {file.Hosts.Length} hosts, "
-                        + "so two of them may write alone",
-                    In("options { quorum majority; }")
-                );
-            else if (file.Option("options quorum") == "all" || file.Option("options quorum") == $"{file.Hosts.Length}")
-                yield return (
-                    $"the quorum of {name} needs all its hosts, so nobody writes after one has failed",
-                    In("options { quorum majority; }")
-                );
-            if (file.Option("options on-no-quorum") != "io-error")
-                yield return (
-                    $"a host without a quorum freezes the writes to {name}, and cannot unmount it",
-                    In("options { on-no-quorum io-error; }")
-                );
+            foreach (var (what, setting) in QuorumFaults(file))
+                yield return (what, In(setting));
         }
         if (file.HasQuorum)
             yield break;
@@ -157,6 +138,32 @@ internal static class DrbdCheck
             yield return (
                 $"DRBD does not ask drcm when a primary of {name} loses its peer",
                 In($"handlers {{ fence-peer \"/usr/bin/{DrbdFile.Handler}\"; }}")
+            );
+    }
+
+    private static IEnumerable<(string What, string Setting)> QuorumFaults(DrbdFile file)
+    {
+        var name = file.Name;
+        if (file.Hosts.Length < 3)
+            yield return (
+                $"{name} has a quorum and two hosts: the survivor of a power cut cannot take over",
+                "options { quorum off; }, or add a third host with disk none"
+            );
+        else if (!file.HasQuorum)
+            yield return (
+                $"the quorum of {name} is no majority of its {file.Hosts.Length} hosts, "
+                    + "so two of them may write alone",
+                "options { quorum majority; }"
+            );
+        else if (file.Option("options quorum") == "all" || file.Option("options quorum") == $"{file.Hosts.Length}")
+            yield return (
+                $"the quorum of {name} needs all its hosts, so nobody writes after one has failed",
+                "options { quorum majority; }"
+            );
+        if (file.Option("options on-no-quorum") != "io-error")
+            yield return (
+                $"a host without a quorum freezes the writes to {name}, and cannot unmount it",
+                "options { on-no-quorum io-error; }"
             );
     }
 

@@ -24,19 +24,7 @@ public static class Briefing
     {
         var stopped = new Stoppages(status);
         var explained = status.Unfit.Where(line => stopped.CauseOf(line) is not null).ToList();
-        var findings = Health
-            .Of(
-                status with
-                {
-                    Slots = status.Slots.RemoveAll(slot => stopped.HeldUp.ContainsKey(slot.Slot)),
-                    Unfit = status.Unfit.RemoveAll(line => stopped.CauseOf(line) is not null),
-                    Databases =
-                    [
-                        .. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] }),
-                    ],
-                }
-            )
-            .Findings;
+        var findings = Health.Of(WithoutEffects(status, stopped)).Findings;
 
         // The first finding that says of a slot that it does not run.
         var stoppers = new Dictionary<string, Finding>(StringComparer.Ordinal);
@@ -88,6 +76,17 @@ public static class Briefing
                             : finding
                     );
     }
+
+    private static ClusterStatus WithoutEffects(ClusterStatus status, Stoppages stopped) =>
+        status with
+        {
+            Slots = status.Slots.RemoveAll(slot => stopped.HeldUp.ContainsKey(slot.Slot)),
+            Unfit = status.Unfit.RemoveAll(line => stopped.CauseOf(line) is not null),
+            Databases =
+            [
+                .. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] }),
+            ],
+        };
 
     /// <summary>Every finding on its own, as programs get them.</summary>
     public static ImmutableArray<Brief> Plain(ClusterStatus status) =>

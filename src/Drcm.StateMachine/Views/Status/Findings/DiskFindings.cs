@@ -16,89 +16,101 @@ internal static class DiskFindings
                 yield return SplitBrain(line, split);
             foreach (var finding in Unprotected(status, line))
                 yield return finding;
-            foreach (var copy in line.Copies.Where(c => c.IsFrozen))
-            {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "frozen-writes",
-                    [copy.Node, line.Slot],
-                    $"{copy.Node} has frozen writes to {line.Disk} that were never acknowledged",
-                    $"reset that host (DRBD 9.1.7: drbdadm secondary --force {line.Disk} there). "
-                        + $"If the host that has the disk now is StandAlone then, run drbdadm connect {line.Disk} there"
-                );
-            }
-            foreach (var copy in line.Copies.Where(c => c.Synchronised is not null))
-            {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "synchronising",
-                    [copy.Node, line.Slot],
-                    $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
-                        + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then"
-                )
-                {
-                    Incidents = Covered(status, line, copy.Node),
-                };
-            }
-            if (line.Differing is { } bytes)
-            {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "copies-differ",
-                    [line.Slot],
-                    $"the copies of {line.Disk} differ in {Words.Size(bytes)}, although DRBD calls both current",
-                    "When DRBD connects again, it overwrites these parts on the secondary, which may have the right "
-                        + "data. So check the files on the primary first. "
-                        + $"Then, on the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}"
-                );
-            }
-            if (IsApartAtRest(line))
-            {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "copies-apart",
-                    [line.Slot],
-                    $"the copies of {line.Disk} are not connected, so only one would get new writes",
-                    $"check the network of DRBD; drbdadm status {line.Disk} shows when they connect"
-                );
-            }
-            if (line.NeedsAcceptLoss is { } heir)
-            {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "outdated-copy",
-                    [heir, line.Slot],
-                    $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
-                    "Bring back the host or disk that has them. "
-                        + $"If it is lost for good, give them up: {StaleCopies.AcceptLoss(line.Disk, heir)}"
-                )
-                {
-                    Incidents = Covered(status, line, heir),
-                };
-            }
-            foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
-            {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "foreign",
-                    [copy.Node, line.Slot],
-                    $"{copy.Node} is primary of {line.Disk} without drcm, so no other node can mount it",
-                    $"on {copy.Node}: drbdadm secondary {line.Disk}"
-                );
-            }
-            foreach (
-                var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c))
+            foreach (var finding in ReplicationFaults(status, line))
+                yield return finding;
+            foreach (var finding in TakeoverObstacles(status, line))
+                yield return finding;
+        }
+    }
+
+    private static IEnumerable<Finding> ReplicationFaults(ClusterStatus status, DiskLine line)
+    {
+        foreach (var copy in line.Copies.Where(c => c.IsFrozen))
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "frozen-writes",
+                [copy.Node, line.Slot],
+                $"{copy.Node} has frozen writes to {line.Disk} that were never acknowledged",
+                $"reset that host (DRBD 9.1.7: drbdadm secondary --force {line.Disk} there). "
+                    + $"If the host that has the disk now is StandAlone then, run drbdadm connect {line.Disk} there"
+            );
+        }
+        foreach (var copy in line.Copies.Where(c => c.Synchronised is not null))
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "synchronising",
+                [copy.Node, line.Slot],
+                $"DRBD copies {line.Disk} to {copy.Node}: {copy.Synchronised} % is there, and "
+                    + $"{Words.Size(copy.Missing!.Value)} is missing. {copy.Node} cannot take over until then"
             )
             {
-                yield return new(
-                    HealthLevel.Degraded,
-                    "outdated-copy",
-                    [copy.Node, line.Slot],
-                    $"{copy.Node} cannot take over {line.Disk}: {copy.WhyNot}",
-                    $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts "
-                        + "shows whether it does"
-                );
-            }
+                Incidents = Covered(status, line, copy.Node),
+            };
+        }
+        if (line.Differing is { } bytes)
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "copies-differ",
+                [line.Slot],
+                $"the copies of {line.Disk} differ in {Words.Size(bytes)}, although DRBD calls both current",
+                "When DRBD connects again, it overwrites these parts on the secondary, which may have the right "
+                    + "data. So check the files on the primary first. "
+                    + $"Then, on the secondary: drbdadm disconnect {line.Disk}; drbdadm connect {line.Disk}"
+            );
+        }
+        if (IsApartAtRest(line))
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "copies-apart",
+                [line.Slot],
+                $"the copies of {line.Disk} are not connected, so only one would get new writes",
+                $"check the network of DRBD; drbdadm status {line.Disk} shows when they connect"
+            );
+        }
+    }
+
+    private static IEnumerable<Finding> TakeoverObstacles(ClusterStatus status, DiskLine line)
+    {
+        if (line.NeedsAcceptLoss is { } heir)
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "outdated-copy",
+                [heir, line.Slot],
+                $"{heir} cannot take over {line.Disk}: its copy may lack the newest writes",
+                "Bring back the host or disk that has them. "
+                    + $"If it is lost for good, give them up: {StaleCopies.AcceptLoss(line.Disk, heir)}"
+            )
+            {
+                Incidents = Covered(status, line, heir),
+            };
+        }
+        foreach (var copy in line.Copies.Where(c => IsPrimaryByHand(status, line, c)))
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "foreign",
+                [copy.Node, line.Slot],
+                $"{copy.Node} is primary of {line.Disk} without drcm, so no other node can mount it",
+                $"on {copy.Node}: drbdadm secondary {line.Disk}"
+            );
+        }
+        foreach (
+            var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c))
+        )
+        {
+            yield return new(
+                HealthLevel.Degraded,
+                "outdated-copy",
+                [copy.Node, line.Slot],
+                $"{copy.Node} cannot take over {line.Disk}: {copy.WhyNot}",
+                $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts "
+                    + "shows whether it does"
+            );
         }
     }
 

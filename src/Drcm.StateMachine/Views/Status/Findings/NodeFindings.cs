@@ -85,22 +85,8 @@ internal static class NodeFindings
     private static IEnumerable<Finding> Presence(ClusterStatus status, HashSet<string> lost)
     {
         var self = status.Cluster.Node;
-        var missed = status.Nodes.Where(n =>
-            IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name)
-        );
-        foreach (var alike in missed.GroupBy(node => HowToReturn(status, node)))
-        {
-            ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
-            var remedy =
-                alike.Key.Trouble is { } trouble
-                    ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
-                : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
-                : HowToStart(alike.Key.Standby, down.Length);
-            yield return Several("node-down", down, "down", remedy) with
-            {
-                Incidents = alike.Select(node => Down(status, node)),
-            };
-        }
+        foreach (var finding in DownNodes(status, lost))
+            yield return finding;
         foreach (var node in status.Nodes.Where(n => n is { IsActive: true, DelaysFailback: true }))
         {
             var until = node.FailbackWaitsUntil is { } end ? $" (until {TimeText.Short(end, status.At)})" : "";
@@ -150,6 +136,26 @@ internal static class NodeFindings
             status.Unfit.Any(u => u.Node == node.Name && HostFault.Of(u.What) is { Kind: HostFaultKind.Unwritten });
 
         ImmutableArray<string> Active(Func<NodeLine, bool> which) => NodesWith(status, n => IsActive(n) && which(n));
+    }
+
+    private static IEnumerable<Finding> DownNodes(ClusterStatus status, HashSet<string> lost)
+    {
+        var missed = status.Nodes.Where(n =>
+            IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name)
+        );
+        foreach (var alike in missed.GroupBy(node => HowToReturn(status, node)))
+        {
+            ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
+            var remedy =
+                alike.Key.Trouble is { } trouble
+                    ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
+                : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
+                : HowToStart(alike.Key.Standby, down.Length);
+            yield return Several("node-down", down, "down", remedy) with
+            {
+                Incidents = alike.Select(node => Down(status, node)),
+            };
+        }
     }
 
     private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)

@@ -85,34 +85,7 @@ internal static class SlotFindings
             };
         }
         if (Grouped(status, s => s.IsFailing) is { IsEmpty: false } failing)
-        {
-            yield return Several(
-                Critical,
-                "not-running",
-                failing,
-                $"not running, but tried again on {(failing.Length == 1 ? "its node" : "their nodes")}",
-                $"correct what drcm why {Quoted(failing[0])} shows"
-            ) with
-            {
-                Lead =
-                    string.Join("; ", Lines(status, failing).Take(ReasonsMax).Select(Fails))
-                    + (Lines(status, failing).Skip(ReasonsMax).Count() is > 0 and var more ? $"; {more} more fail" : "")
-                    + $". drcm why {Quoted(failing[0])} says more.",
-                SeeWhy = true,
-                Because = Lines(status, failing).Select(s => s.Slot),
-                Incidents = Lines(status, failing)
-                    .Select(s =>
-                        RunsNowhere(s) with
-                        {
-                            Since = null,
-                            Why = Incident.Sentences(
-                                $"It failed on {s.Owner}, which tries to start it again",
-                                s.WhyFailing ?? ""
-                            ),
-                        }
-                    ),
-            };
-        }
+            yield return TriedAgain(status, failing);
         foreach (
             var waiting in status
                 .Slots.Where(s => IsHeldUp(status, s))
@@ -134,6 +107,34 @@ internal static class SlotFindings
             ? Several(Critical, "moving", moving, "starting or stopping", $"that may not end while {why}")
             : Several(Degraded, "moving", moving, "starting or stopping");
     }
+
+    private static Finding TriedAgain(ClusterStatus status, ImmutableArray<string> failing) =>
+        Several(
+            Critical,
+            "not-running",
+            failing,
+            $"not running, but tried again on {(failing.Length == 1 ? "its node" : "their nodes")}",
+            $"correct what drcm why {Quoted(failing[0])} shows"
+        ) with
+        {
+            Lead =
+                string.Join("; ", Lines(status, failing).Take(ReasonsMax).Select(Fails))
+                + (Lines(status, failing).Skip(ReasonsMax).Count() is > 0 and var more ? $"; {more} more fail" : "")
+                + $". drcm why {Quoted(failing[0])} says more.",
+            SeeWhy = true,
+            Because = Lines(status, failing).Select(s => s.Slot),
+            Incidents = Lines(status, failing)
+                .Select(s =>
+                    RunsNowhere(s) with
+                    {
+                        Since = null,
+                        Why = Incident.Sentences(
+                            $"It failed on {s.Owner}, which tries to start it again",
+                            s.WhyFailing ?? ""
+                        ),
+                    }
+                ),
+        };
 
     /// <summary>Why the leader may never learn the result of a start or stop; null: nothing speaks for that.</summary>
     private static string? WhyStuck(ClusterStatus status, SlotLine slot) =>

@@ -8,7 +8,10 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 /// <summary>Findings about what operators want, each with the command that ends it.</summary>
 internal static class WishFindings
 {
-    public static IEnumerable<Finding> Of(ClusterStatus status)
+    public static IEnumerable<Finding> Of(ClusterStatus status) =>
+        OfMaintenance(status).Concat(OfPlacement(status)).Concat(OfStops(status)).Concat(OfSilences(status));
+
+    private static IEnumerable<Finding> OfMaintenance(ClusterStatus status)
     {
         if (status.Cluster.InMaintenance)
         {
@@ -35,6 +38,10 @@ internal static class WishFindings
                 $"drcm maintenance off {ShellWords.Quoted(part.Subject)} ends that"
             );
         }
+    }
+
+    private static IEnumerable<Finding> OfPlacement(ClusterStatus status)
+    {
         if (Standbys(status) is { IsEmpty: false } standby)
         {
             yield return new(
@@ -55,6 +62,10 @@ internal static class WishFindings
                 $"drcm resource move {ShellWords.Quoted(moved[0])} ends {That(moved)}"
             );
         }
+    }
+
+    private static IEnumerable<Finding> OfStops(ClusterStatus status)
+    {
         if (status.ClusterStop is { } stop)
         {
             yield return new(
@@ -78,6 +89,10 @@ internal static class WishFindings
                     + $"{(stopped.Length == 1 ? "it" : "the first one")}"
             );
         }
+    }
+
+    private static IEnumerable<Finding> OfSilences(ClusterStatus status)
+    {
         foreach (var silence in status.Wishes.Where(wish => wish.Kind == WishKind.Silence))
         {
             var isOfAll = silence.Subject == AlertState.Everything;

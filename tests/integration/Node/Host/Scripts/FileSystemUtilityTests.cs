@@ -160,7 +160,8 @@ public sealed class FileSystemUtilityTests : IDisposable
         _shell.Write(
             Info,
             """
-            PRIMARY_FILESYSTEMS_IP=127.0.0.1 PRIMARY_FILESYSTEMS_ETH=lo BACKUP_FILESYSTEMS_IP=10.77.0.2 BACKUP_FILESYSTEMS_ETH=lo
+            PRIMARY_FILESYSTEMS_IP=127.0.0.1 PRIMARY_FILESYSTEMS_ETH=lo
+            BACKUP_FILESYSTEMS_IP=10.77.0.2 BACKUP_FILESYSTEMS_ETH=lo
             BACKUP_USER=$(id -un)
             """
         );

@@ -27,10 +27,13 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
                 grep -vxF "${!#}" $profile >$profile.new
                 mv $profile.new $profile
                 ;;
-            "connection reload") sed -n 's/^address[0-9]*=//p' /etc/NetworkManager/system-connections/office.nmconnection >$profile ;;
+            "connection reload")
+                sed -n 's/^address[0-9]*=//p' /etc/NetworkManager/system-connections/office.nmconnection >$profile
+                ;;
             "device reapply eth0")
                 [ ! -e /run/deaf ] || exit 0
-                ip -o -4 addr show dev eth0 | awk '{ print $4 }' | grep '^10.88.0.1[0-9][0-9]/2[0-9]$' | while read -r a; do
+                ip -o -4 addr show dev eth0 | awk '{ print $4 }' | grep '^10.88.0.1[0-9][0-9]/2[0-9]$' |
+                while read -r a; do
                     grep -qxF "$a" $profile || ip addr del "$a" dev eth0
                 done
                 while read -r a; do ip addr replace "$a" dev eth0; done <$profile
@@ -49,7 +52,9 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
                 ipv4addr_nmcli.sh 10.88.0.100 255.255.255.0 "$list" start; echo $?; look
                 ipv4addr_nmcli.sh 10.88.0.100 24 "$list" stop; echo $?; look
             done
-            for action in status start start status stop stop; do ipv4addr_nmcli.sh 10.88.0.100 24 eth0 $action; echo $action $?; done
+            for action in status start start status stop stop; do
+                ipv4addr_nmcli.sh 10.88.0.100 24 eth0 $action; echo $action $?
+            done
             """;
         const string up = "0\neth0 10.88.0.100/24, 10.88.0.100/24\n";
         const string down = "0\n, \n";

@@ -41,7 +41,10 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
             "D leader\n",
             await host.ShellAsync(
                 """
-                look() { ps -eo pid=,sid=,stat=,args= | awk '/[s]tat -f/ { print substr($3, 1, 1), $1 == $2 ? "leader" : "member" }'; }
+                look() {
+                    ps -eo pid=,sid=,stat=,args= |
+                        awk '/[s]tat -f/ { print substr($3, 1, 1), $1 == $2 ? "leader" : "member" }'
+                }
                 while [[ $(look) = [RS]* ]]; do :; done
                 look
                 """
@@ -131,7 +134,8 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
             echo here >/run/export/file
             mount -t overlay -o lowerdir=/usr/sbin,upperdir=/run/layer/up,workdir=/run/layer/work overlay /usr/sbin
             printf '#!/bin/bash\necho "${0##*/} $*" >>/run/calls\nmount --bind /run/export "$2"\n' >/usr/sbin/mount.nfs
-            printf '#!/bin/bash\necho "${0##*/} $*" >>/run/calls\necho "$USER $PASSWD" >>/run/calls\nmount --bind /run/export "$2"\n' >/usr/sbin/mount.cifs
+            printf '%s\n' '#!/bin/bash' 'echo "${0##*/} $*" >>/run/calls' 'echo "$USER $PASSWD" >>/run/calls' \
+                'mount --bind /run/export "$2"' >/usr/sbin/mount.cifs
             chmod 755 /usr/sbin/mount.nfs /usr/sbin/mount.cifs
             """
         );

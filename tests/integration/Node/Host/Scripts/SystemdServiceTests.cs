@@ -14,7 +14,10 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
         shift
         has() { [ -e /run/$2.$1 ]; }
         show() { [ -n "${bare-}" ] && echo "$2" || echo "$1=$2"; }
-        state() { has ending $1 && echo deactivating || { has failed $1 && echo failed || { has active $1 && echo active || echo inactive; }; }; }
+        state() {
+            has ending $1 && echo deactivating ||
+                { has failed $1 && echo failed || { has active $1 && echo active || echo inactive; }; }
+        }
         case $verb in
             is-active) has active $name ;;
             is-enabled) has enabled $name ;;
@@ -23,7 +26,10 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                     case "$unit $property" in
                         "absent LoadState,ActiveState"*) echo LoadState=not-found; show ActiveState $(state $unit) ;;
                         "absent LoadState,"*) echo LoadState=not-found ;;
-                        "lost LoadState,"*) printf 'LoadState=loaded\nExecStart={ path=/usr/bin/lost ; argv[]=/usr/bin/lost ; code=exited ; status=203 }\n' ;;
+                        "lost LoadState,"*)
+                            echo LoadState=loaded
+                            echo 'ExecStart={ path=/usr/bin/lost ; argv[]=/usr/bin/lost ; code=exited ; status=203 }'
+                            ;;
                         "sql SubState") has active sql && echo exited || echo dead ;;
                         "sql Wants,ConsistsOf") printf 'Wants=network.target sql@main\nConsistsOf=sql@main\n' ;;
                         "sql ConsistsOf") echo sql@main ;;
@@ -41,13 +47,18 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                         *" TriggeredBy") cat /run/$unit.triggers 2>/dev/null ;;
                         *" Triggers") echo ;;
                         *" ControlGroup") cat /run/$unit.group 2>/dev/null ;;
-                        *" LoadState,"*) printf 'LoadState=loaded\nExecStart={ path=/usr/bin/web ; argv[]=/usr/bin/web status=203 ; code=exited ; status=1 }\n' ;;
+                        *" LoadState,"*)
+                            echo LoadState=loaded
+                            echo 'ExecStart={ path=/usr/bin/web ; argv[]=/usr/bin/web status=203 ;' \
+                                'code=exited ; status=1 }'
+                            ;;
                         *) echo loaded ;;
                     esac
                 done
                 ;;
             start)
-                [ $name != absent ] && [ $name != lost ] && [ ! -e /run/broken ] && touch /run/$name.active && rm -f /run/$name.failed
+                [ $name != absent ] && [ $name != lost ] && [ ! -e /run/broken ] &&
+                    touch /run/$name.active && rm -f /run/$name.failed
                 [ $name != sql ] || touch /run/sql@main.active
                 ;;
             stop) [ ! -e /run/broken ] && for unit; do rm -f /run/$unit.active /run/$unit.ending; done ;;

@@ -15,7 +15,11 @@ public sealed class FencedPairStories : IDisposable
     private const string Agent = """
         #!/bin/sh
         while read -r line; do
-            case $line in action=*) action=${line#action=} ;; board=*) board=${line#board=} ;; plug=*) plug=${line#plug=} ;; esac
+            case $line in
+                action=*) action=${line#action=} ;;
+                board=*) board=${line#board=} ;;
+                plug=*) plug=${line#plug=} ;;
+            esac
         done
         case $action in
             off) touch "$board/$plug.wanted"
@@ -29,7 +33,9 @@ public sealed class FencedPairStories : IDisposable
     private const string StorageAgent = """
         #!/bin/sh
         if [ "$1" = -o ]; then
-            echo '<resource-agent name="fence_plug" shortdesc="Of a test"><actions><action name="on" on_target="1" automatic="1"/><action name="off"/><action name="status"/></actions></resource-agent>'
+            printf %s '<resource-agent name="fence_plug" shortdesc="Of a test"><actions>' \
+                '<action name="on" on_target="1" automatic="1"/><action name="off"/><action name="status"/>'
+            echo '</actions></resource-agent>'
             exit
         fi
 

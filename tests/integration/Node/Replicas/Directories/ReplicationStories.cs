@@ -164,7 +164,8 @@ public sealed class ReplicationStories
             echo 1 >{Listed}/first
             cd /etc/drcm/my_cluster_conf
             echo 'RsyncMirror {Listed}' >testfs_sync_list.sh
-            echo 'DRCM={TestPrograms.Cli} PRIMARY_FILESYSTEMS_IP=10.88.0.11 BACKUP_FILESYSTEMS_IP=10.88.0.12 BACKUP_USER=root; export DOTNET_ROOT={HostDaemon.DotnetRoot}' >my_cluster_info.sh
+            echo 'DRCM={TestPrograms.Cli} PRIMARY_FILESYSTEMS_IP=10.88.0.11 BACKUP_FILESYSTEMS_IP=10.88.0.12' \
+                'BACKUP_USER=root; export DOTNET_ROOT={HostDaemon.DotnetRoot}' >my_cluster_info.sh
             """,
             Test
         );

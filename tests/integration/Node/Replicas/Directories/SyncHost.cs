@@ -47,7 +47,9 @@ internal static class SyncHost
             mkdir -p /run/sshd /etc/ssh
             [ ! -e ~/.bashrc ] || mount --bind /dev/null ~/.bashrc
             cp {Key}.pub /etc/ssh/authorized_of_test
-            for n in 11 12 13; do echo "10.88.0.$n $(cut -d' ' -f1,2 /etc/drcm/id_host.pub)"; done >/etc/ssh/ssh_known_hosts
+            for n in 11 12 13; do
+                echo "10.88.0.$n $(cut -d' ' -f1,2 /etc/drcm/id_host.pub)"
+            done >/etc/ssh/ssh_known_hosts
             /usr/sbin/sshd -f /dev/null -h /etc/drcm/id_host -o PidFile=/run/sshd.pid -o UsePAM=no -o StrictModes=no \
                 -o AuthorizedKeysFile=/etc/ssh/authorized_of_test -o PermitRootLogin=yes
             # It goes to the background first, and writes this file when it listens.

@@ -45,11 +45,12 @@ public sealed class DrbdStateTests
     [Fact]
     public void Read_Synchronising_HasTheProgress()
     {
-        const string events = """
+        const string peer = "peer-node-id:0 conn-name:peer";
+        const string events = $"""
             exists resource name:r0 role:Secondary suspended:no write-ordering:flush
-            exists connection name:r0 peer-node-id:0 conn-name:peer connection:Connected role:Primary congested:no
+            exists connection name:r0 {peer} connection:Connected role:Primary congested:no
             exists device name:r0 volume:0 minor:0 disk:Inconsistent size:200 read:0
-            exists peer-device name:r0 peer-node-id:0 conn-name:peer volume:0 replication:SyncTarget peer-disk:UpToDate out-of-sync:50
+            exists peer-device name:r0 {peer} volume:0 replication:SyncTarget peer-disk:UpToDate out-of-sync:50
             exists -
             """;
         Assert.Equal(75, DrbdState.Read(events)!.ToReport("r0", default).Synchronised);

@@ -11,7 +11,8 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 public sealed class RewoundCopyTests
 {
     private const string TakeAllSlots = """
-        select count(pg_create_physical_replication_slot('other' || i)) from generate_series(1, current_setting('max_replication_slots')::int) i
+        select count(pg_create_physical_replication_slot('other' || i))
+        from generate_series(1, current_setting('max_replication_slots')::int) i
         """;
 
     private const string FreeAllSlots = "select count(pg_drop_replication_slot(slot_name)) from pg_replication_slots";

@@ -245,7 +245,8 @@ public sealed class SiteHabitsTests
         await database.StartPlainAsync();
         await database.AskAsync(
             """
-            set synchronous_commit = local; create unlogged table u as select 1 as i; create unlogged table empty (i int);
+            set synchronous_commit = local;
+            create unlogged table u as select 1 as i; create unlogged table empty (i int);
             create role app; alter role app set synchronous_commit = off
             """
         );

@@ -67,15 +67,26 @@ internal static class AgentSite
             http { access_log off; server { listen 127.0.0.1:8081; } }
             .
             printf 'port = 8730\npid file = /run/ocf-rsyncd.pid\n[files]\npath = /var/ocf\n' >/var/ocf/rsyncd.conf
-            printf 'port 6379\nbind 127.0.0.1\ndaemonize yes\ndir /var/ocf/redis\npidfile /run/ocf-redis/redis-server.pid\nunixsocket /run/ocf-redis/redis.sock\n' >/var/ocf/redis.conf
-            printf '[mysqld]\nbind-address = 127.0.0.1\nport = 3306\ninnodb_log_file_size = 4M\ninnodb_buffer_pool_size = 16M\n' >/var/ocf/my.cnf
+            printf '%s\n' 'port 6379' 'bind 127.0.0.1' 'daemonize yes' 'dir /var/ocf/redis' \
+                'pidfile /run/ocf-redis/redis-server.pid' 'unixsocket /run/ocf-redis/redis.sock' >/var/ocf/redis.conf
+            printf '%s\n' '[mysqld]' 'bind-address = 127.0.0.1' 'port = 3306' 'innodb_log_file_size = 4M' \
+                'innodb_buffer_pool_size = 16M' >/var/ocf/my.cnf
             install -d -o redis -g redis /var/ocf/redis /run/ocf-redis
             install -d -o mysql -g mysql /var/ocf/mysql /run/mysqld
             install -d -o postgres -g postgres -m 700 /var/ocf/pg /run/postgresql
             cd /
-            TMPDIR=/tmp mariadb-install-db --user=mysql --datadir=/var/ocf/mysql --skip-test-db --auth-root-authentication-method=normal >/dev/null
-            setpriv --reuid=postgres --regid=postgres --init-groups {{PostgresProgram.Directory}}/initdb --no-sync --auth=trust --locale=C --encoding=UTF8 /var/ocf/pg >/dev/null
+            TMPDIR=/tmp mariadb-install-db --user=mysql --datadir=/var/ocf/mysql --skip-test-db \
+                --auth-root-authentication-method=normal >/dev/null
+            setpriv --reuid=postgres --regid=postgres --init-groups {{PostgresProgram.Directory}}/initdb \
+                --no-sync --auth=trust --locale=C --encoding=UTF8 /var/ocf/pg >/dev/null
             """;
+
+    private const string SleepOptions = "cmdline_options=infinity user=postgres pidfile=/run/postgresql/ocf-sleep.pid";
+
+    private const string NginxOptions = "configfile=/var/ocf/nginx.conf status10url=http://127.0.0.1:8081/";
+
+    private static string PgsqlPrograms =>
+        $"pgctl={PostgresProgram.Directory}/pg_ctl psql={PostgresProgram.Directory}/psql";
 
     public static string Configuration =>
         $"""
@@ -92,13 +103,13 @@ internal static class AgentSite
             dummy, dummy, ocf:heartbeat:Dummy state=/run/ocf-dummy
             dummypy, dummypy, ocf:heartbeat:dummypy state=/run/ocf-dummypy
             delay, delay, ocf:heartbeat:Delay startdelay=1 stopdelay=0 mondelay=0
-            sleep, sleep, ocf:heartbeat:anything binfile=/var/ocf/ocf-sleep cmdline_options=infinity user=postgres pidfile=/run/postgresql/ocf-sleep.pid
+            sleep, sleep, ocf:heartbeat:anything binfile=/var/ocf/ocf-sleep {SleepOptions}
             route, route, ocf:heartbeat:Route destination=10.99.0.0/24 device=eth0
-            nginx, nginx, ocf:heartbeat:nginx httpd=/usr/sbin/nginx configfile=/var/ocf/nginx.conf status10url=http://127.0.0.1:8081/
+            nginx, nginx, ocf:heartbeat:nginx httpd=/usr/sbin/nginx {NginxOptions}
             rsyncd, rsyncd, ocf:heartbeat:rsyncd conffile=/var/ocf/rsyncd.conf
             redis, redis, ocf:heartbeat:redis config=/var/ocf/redis.conf rundir=/run/ocf-redis
             mysql, mysql, ocf:heartbeat:mysql config=/var/ocf/my.cnf datadir=/var/ocf/mysql log=/var/ocf/mysql.log
-            pgsql, pgsql, ocf:heartbeat:pgsql pgdata=/var/ocf/pg config=/var/ocf/pg/postgresql.conf pgctl={PostgresProgram.Directory}/pg_ctl psql={PostgresProgram.Directory}/psql
+            pgsql, pgsql, ocf:heartbeat:pgsql pgdata=/var/ocf/pg config=/var/ocf/pg/postgresql.conf {PgsqlPrograms}
             [CM_NODE]
             nodename = node1
             hostname = node1

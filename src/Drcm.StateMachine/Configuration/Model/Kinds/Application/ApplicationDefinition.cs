@@ -70,8 +70,9 @@ public sealed record ApplicationDefinition : ResourceDefinition
     public override string Identity => $"application:{Id.Nickname}";
 
     public override string Summary =>
-        $"{User}:{Group} "
-            + $"{(EnsureScript.Length == 0 ? $"started> {Secrets.Shown(StartProgram)}" : $"watching> {Secrets.Shown(EnsureScript)}")}";
+        EnsureScript.Length == 0
+            ? $"{User}:{Group} started> {Secrets.Shown(StartProgram)}"
+            : $"{User}:{Group} watching> {Secrets.Shown(EnsureScript)}";
 
     internal override ImmutableArray<string> Columns =>
         [

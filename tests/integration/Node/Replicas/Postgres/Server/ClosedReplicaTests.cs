@@ -13,7 +13,9 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
 public sealed class ClosedReplicaTests
 {
     private const string ManySubtransactions = """
-        do $$ begin for i in 1..100 loop begin insert into t values (0); exception when others then null; end; end loop; end $$
+        do $$ begin for i in 1..100 loop
+            begin insert into t values (0); exception when others then null; end;
+        end loop; end $$
         """;
 
     private static readonly NodeId A = DatabaseTrio.Names[0];
