@@ -5,7 +5,7 @@ namespace Drcm.Cli.Replicas.Directories;
 internal static class ListCommands
 {
     public static Command Begin() =>
-        Asking(
+        CreateCommand(
             "begin",
             "for scripts: whether this node may push a list to the other node",
             null,
@@ -15,10 +15,10 @@ internal static class ListCommands
     public static Command End()
     {
         var token = new Option<long>("--token") { Description = "from begin", Required = true };
-        return Asking("end", "for scripts: the push of a list is complete", token, p => new SyncEndRequest(p));
+        return CreateCommand("end", "for scripts: the push of a list is complete", token, p => new SyncEndRequest(p));
     }
 
-    private static Command Asking(
+    private static Command CreateCommand(
         string name,
         string description,
         Option<long>? token,

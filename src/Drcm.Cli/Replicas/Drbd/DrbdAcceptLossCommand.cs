@@ -2,12 +2,11 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Replicas.Drbd;
 
-/// <summary><c>drcm drbd accept-loss</c>: a node continues although only a lost host has the newest writes. Asks on a
-/// terminal.</summary>
+/// <summary><c>drcm drbd accept-loss</c>: lets a node take over although only a lost host has the newest writes. Asks
+/// for confirmation if the input is a terminal.</summary>
 internal static class DrbdAcceptLossCommand
 {
-    /// <summary>The word that confirms the command.</summary>
-    private const string Word = "lost";
+    private const string ConfirmationWord = "lost";
 
     public static Command Create()
     {
@@ -20,7 +19,7 @@ internal static class DrbdAcceptLossCommand
             async (parsed, client, cancellationToken) =>
             {
                 var request = new DiskAcceptLossRequest(parsed.GetRequiredValue(disk), parsed.GetRequiredValue(node));
-                // Scripts for earlier releases call it without --yes.
+                // Scripts written for earlier releases call the command without --yes.
                 if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run") && !Console.IsInputRedirected)
                     Ask(await client.ForecastAsync(request, cancellationToken));
                 return request;
@@ -37,7 +36,7 @@ internal static class DrbdAcceptLossCommand
             "drbd accept-loss",
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the other host returns with its disk, "
                 + "the copies are in a split brain.",
-            Word,
+            ConfirmationWord,
             "that you give up those writes",
             ""
         );

@@ -1,6 +1,6 @@
 namespace Drcm.Cli.Replicas.Drbd;
 
-/// <summary><c>drcm drbd</c>: disks that replicate themselves.</summary>
+/// <summary><c>drcm drbd</c>: the commands for disks that DRBD replicates.</summary>
 internal static class DrbdCommand
 {
     public static Command Create() =>

@@ -4,21 +4,22 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Replicas.Drbd;
 
-/// <summary>One run of <c>drcm drbd init</c>: the daemons of both nodes do their parts, in this order.</summary>
+/// <summary>One run of <c>drcm drbd init</c>. The daemons of both nodes check their disks and create the DRBD resource.
+/// Then the first node makes the file system, and DRBD synchronises the second node.</summary>
 internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter output)
 {
-    /// <summary>How often a node is asked that gives no answer, before the command fails.</summary>
-    private const int QuestionsMax = 12;
+    /// <summary>How often a request is sent to a node that does not answer, before the command fails.</summary>
+    private const int AttemptsMax = 12;
 
     private const string Script = "/etc/drcm/resources/nfs.sh";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly string _run = Guid.NewGuid().ToString("N");
 
-    /// <summary>Looks at both hosts, and changes nothing.</summary>
-    /// <returns>What the command would do, also for people.</returns>
-    /// <exception cref="ControlException">It is impossible.</exception>
+    /// <summary>Checks both hosts, and chooses a free minor number and port. Changes nothing.</summary>
+    /// <returns>The completed setup, and the plan as text for the operator.</returns>
+    /// <exception cref="ControlException">A host has a problem, or the versions of DRBD differ.</exception>
     public async Task<(DrbdSetup Setup, ImmutableArray<string> Lines)> PlanAsync(CancellationToken cancellationToken)
     {
         var hosts = await Task.WhenAll(
@@ -44,23 +45,24 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         return (setup, [.. Lines(setup, hosts)]);
     }
 
-    /// <exception cref="ControlException">It failed. If nothing was written to the disk yet, both hosts are as
+    /// <summary>Creates the resource and its file system, and waits for the first synchronisation.</summary>
+    /// <exception cref="ControlException">A step failed. If nothing was written to the disk yet, both hosts are as
     /// before.</exception>
     public async Task RunAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
         var (first, second) = (setup.Hosts[0].Node, setup.Hosts[1].Node);
         output.WriteLine($"{first} and {second} create {setup.Name}.");
-        await UndoneIfFailedAsync(
+        await RunOrUndoAsync(
             () => Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Create, setup, cancellationToken))),
             setup
         );
         output.WriteLine($"{first} makes an {setup.Type} file system on it.");
-        await UndoneIfFailedAsync(() => DoAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
+        await RunOrUndoAsync(() => DoAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
         output.WriteLine($"DRBD copies the disk to {second}. Ctrl+C ends only this display.");
         await ShowProgressAsync(second, setup, cancellationToken);
         output.WriteLine($"{setup.Name} is the same on {first} and {second}.");
         if ((await client.StatusAsync(cancellationToken)).Disks.All(d => d.Disk != setup.Name))
-            output.WriteLine(Row(setup));
+            output.WriteLine(ConfigurationHint(setup));
     }
 
     private static IEnumerable<string> Lines(DrbdSetup setup, DiskHost[] hosts)
@@ -78,7 +80,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         yield return setup.Text.TrimEnd();
     }
 
-    private static string Row(DrbdSetup setup) =>
+    private static string ConfigurationHint(DrbdSetup setup) =>
         $"""
             To use it, write into cm.cfg, and run drcm config apply:
               [CM_FILESYSTEMS]
@@ -89,8 +91,9 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
             {DiskSource.KillUsers} ends other processes on the disk when it has to move, such as a shell.
             """;
 
-    /// <summary>A host undoes only what nobody has written to yet.</summary>
-    private async Task UndoneIfFailedAsync(Func<Task> work, DrbdSetup setup)
+    /// <summary>Runs a step, and has both hosts undo the setup if the step fails. A host undoes only a resource that
+    /// nobody has written to yet.</summary>
+    private async Task RunOrUndoAsync(Func<Task> work, DrbdSetup setup)
     {
         try
         {
@@ -113,7 +116,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
                 throw new ControlException($"{node}: {answer.Problem}", "", ExitCodes.Failed);
             if (answer.IsDone)
                 return;
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 
@@ -124,7 +127,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         {
             if (!Console.IsOutputRedirected)
                 output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
         if (!Console.IsOutputRedirected)
             output.Write("\r\e[K");
@@ -137,7 +140,8 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         );
     }
 
-    /// <summary>A node carries out each step of a run once, however often it is asked.</summary>
+    /// <summary>Sends a step to a node. Except for the initial check, it retries if the node does not answer. That is
+    /// safe: a node carries out each step of a run only once.</summary>
     private async Task<DiskHost> AskAsync(
         string node,
         DiskStep step,
@@ -145,12 +149,12 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         CancellationToken cancellationToken
     )
     {
-        for (var question = 1; ; question++)
+        for (var attempt = 1; ; attempt++)
         {
             var answer = await client.InitDiskAsync(node, new DiskOrder(_run, step, setup), cancellationToken);
-            if (!answer.IsSilent || step == DiskStep.Look || question == QuestionsMax)
+            if (!answer.IsSilent || step == DiskStep.Look || attempt == AttemptsMax)
                 return answer;
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 }

@@ -7,8 +7,7 @@ namespace Drcm.Cli.Replicas.Drbd;
 /// then shows the progress of the first synchronisation.</summary>
 internal static class DrbdInitCommand
 {
-    /// <summary>The word that confirms the command.</summary>
-    private const string Word = "init";
+    private const string ConfirmationWord = "init";
 
     private const string Explanation =
         "make a new DRBD resource of two empty disks: writes its file on both hosts, and begins to synchronise them. "
@@ -40,7 +39,7 @@ internal static class DrbdInitCommand
         return new Command("init", Explanation) { name, disk, nodes, type, dryRun, yes }.Asking(
             async (parsed, client, cancellationToken) =>
             {
-                var asked = Asked(
+                var asked = ParseSetup(
                     parsed.GetRequiredValue(name),
                     parsed.GetValue(disk) ?? "",
                     parsed.GetValue(nodes) ?? "",
@@ -58,7 +57,7 @@ internal static class DrbdInitCommand
                     Confirmation.Ask(
                         "drbd init",
                         string.Join('\n', lines),
-                        Word,
+                        ConfirmationWord,
                         "that",
                         "see it with --dry-run, then give --yes"
                     );
@@ -69,7 +68,7 @@ internal static class DrbdInitCommand
     }
 
     /// <exception cref="ControlException">The command line is wrong.</exception>
-    private static DrbdSetup Asked(string name, string disk, string nodes, string type)
+    private static DrbdSetup ParseSetup(string name, string disk, string nodes, string type)
     {
         if (DrbdSetup.WhyNot(name) is { } whyNot)
             throw new ControlException(whyNot, "", ExitCodes.Usage);
@@ -79,7 +78,7 @@ internal static class DrbdInitCommand
                 "write --type ext4 or --type xfs",
                 ExitCodes.Usage
             );
-        var (hosts, disks) = (Words(nodes), Words(disk));
+        var (hosts, disks) = (SplitAtCommas(nodes), SplitAtCommas(disk));
         if (hosts is not [var one, var other] || one == other)
             throw new ControlException($"'{nodes}' does not name two nodes", "write --nodes n1,n2", ExitCodes.Usage);
         if (disks.Length is not (1 or 2))
@@ -98,6 +97,6 @@ internal static class DrbdInitCommand
         );
     }
 
-    private static string[] Words(string list) =>
+    private static string[] SplitAtCommas(string list) =>
         list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

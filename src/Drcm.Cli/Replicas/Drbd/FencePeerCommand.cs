@@ -6,15 +6,15 @@ using RefusalCodes = Drcm.StateMachine.Commands.RefusalCodes;
 namespace Drcm.Cli.Replicas.Drbd;
 
 /// <summary><c>drcm drbd fence-peer</c>: the handler that DRBD calls when a primary has lost its peer, and before a
-/// host without its peer becomes primary. DRBD names resource and peer in the environment. It continues only after exit
-/// code 4.</summary>
+/// host without its peer becomes primary. DRBD names resource and peer in the environment, and continues only after
+/// exit code 4. The handler retries until the cluster commits its request or refuses it for good.</summary>
 internal static class FencePeerCommand
 {
-    /// <summary>DRBD: the peer's copy is outdated. After 5, DRBD would write on as well, so that code never
-    /// occurs.</summary>
+    /// <summary>The exit code for "the peer's copy is outdated". The handler never returns 5 (peer unreachable),
+    /// because DRBD would resume writing after that code too.</summary>
     private const int Outdated = 4;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     public static Command Create() =>
         new Command("fence-peer", $"handler for DRBD: fence-peer \"/usr/bin/{DrbdFile.Handler}\"")
@@ -34,22 +34,23 @@ internal static class FencePeerCommand
                         ExitCodes.Usage
                     );
                 var request = new DiskFenceRequest(disk, peer ?? "");
-                for (var told = ""; ; await Task.Delay(Pause, cancellationToken))
+                for (var printed = ""; ; await Task.Delay(RetryInterval, cancellationToken))
                 {
                     var answer = await AskAsync(client, request, cancellationToken);
                     if (answer.Outcome == CommandOutcome.Committed)
                         return Outdated;
                     var why = string.Join("; ", answer.Lines);
-                    if (why != told)
-                        Tell($"drcm: {disk}: {why}");
+                    if (why != printed)
+                        PrintError($"drcm: {disk}: {why}");
                     if (answer.Refusal == RefusalCodes.Word(RefusalCode.CannotRun))
                         return ExitCodes.Failed;
-                    told = why;
+                    printed = why;
                 }
             }
         );
 
-    /// <summary>Without a daemon, the writes wait until it is back.</summary>
+    /// <summary>Sends the request to the daemon. An unreachable daemon counts as "not yet", so DRBD's writes wait until
+    /// the daemon is back.</summary>
     private static async Task<CommandAnswer> AskAsync(
         ControlClient client,
         ControlRequest request,
@@ -66,8 +67,8 @@ internal static class FencePeerCommand
         }
     }
 
-    /// <summary>An output that fails must not end the handler.</summary>
-    private static void Tell(string why)
+    /// <summary>Prints to standard error. A failed write must not end the handler.</summary>
+    private static void PrintError(string why)
     {
         try
         {
@@ -75,7 +76,7 @@ internal static class FencePeerCommand
         }
         catch (IOException)
         {
-            // Nobody reads it.
+            // Nobody reads the output.
         }
     }
 }

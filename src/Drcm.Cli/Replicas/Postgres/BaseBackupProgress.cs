@@ -4,18 +4,19 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>Shows how the nodes copy a database, until all that have answered before have it.</summary>
+/// <summary>Shows the progress of the base backups after <c>drcm postgres init</c>. Polls the status until every node
+/// that answered during planning has the data.</summary>
 internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan, TextWriter output)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Shorter problems are not reported.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    /// <summary>How long a replica's problem has to last before it is printed.</summary>
+    private static readonly TimeSpan ProblemDelay = TimeSpan.FromSeconds(10);
 
-    private readonly HashSet<string> _told = [];
+    private readonly HashSet<string> _printed = [];
     private readonly Dictionary<string, long> _since = [];
 
-    /// <returns>Why the database was withdrawn; null: it has begun.</returns>
+    /// <returns>Why the cluster has withdrawn the initialisation; null: it has succeeded.</returns>
     public async Task<string?> ShowAsync(CancellationToken cancellationToken)
     {
         string? problem = null;
@@ -25,64 +26,66 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
             var status = await client.StatusAsync(cancellationToken);
             if (status.Databases.FirstOrDefault(d => d.Database == plan.Database) is { } line)
             {
-                // This node may read of the beginning later than the leader.
+                // This node may apply the initialisation later than the leader, so "new" means "withdrawn" only after
+                // the database was seen initialised.
                 if (line.IsNew && problem is not null)
                     return problem.Length > 0 ? problem : "its log has the reason";
                 if (!line.IsNew)
                     problem = status.Unfit.FirstOrDefault(u => u.Node == plan.Node && u.What == plan.Database)?.Why
                         ?? problem
                         ?? "";
-                var copies = line.Copies.Where(c => awaited.Contains(c.Node)).ToArray();
-                foreach (var copy in copies)
-                    Tell(line, copy);
-                Draw(copies);
-                if (copies.All(c => IsReady(line, c)))
+                var replicas = line.Copies.Where(c => awaited.Contains(c.Node)).ToArray();
+                foreach (var replica in replicas)
+                    PrintState(line, replica);
+                Draw(replicas);
+                if (replicas.All(c => IsReady(line, c)))
                     return null;
             }
-            await Task.Delay(Pause, cancellationToken);
+            await Task.Delay(PollInterval, cancellationToken);
         }
     }
 
-    private bool IsReady(DatabaseLine line, CopyLine copy) =>
-        copy.Node == line.Primary
-        || copy.IsAwaited
-        || (copy is { Copied: null, DelayMs: not null } && (copy.IsRemote || AreTooFew(line)));
+    private bool IsReady(DatabaseLine line, CopyLine replica) =>
+        replica.Node == line.Primary
+        || replica.IsAwaited
+        || (replica is { Copied: null, DelayMs: not null } && (replica.IsRemote || HasTooFewReplicas(line)));
 
-    /// <summary>No copy joins the list before the silent nodes have returned.</summary>
-    private bool AreTooFew(DatabaseLine line) =>
+    /// <summary>Whether commits wait, and fewer replicas have answered than <c>sync_copies</c> demands. Then no replica
+    /// becomes synchronous before the unreachable nodes return.</summary>
+    private bool HasTooFewReplicas(DatabaseLine line) =>
         line.WhyCommitsWait is not null
         && line.Copies.Count(c => !c.IsRemote && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent))
             < line.SyncCopies;
 
-    private void Tell(DatabaseLine line, CopyLine copy)
+    private void PrintState(DatabaseLine line, CopyLine replica)
     {
-        if (copy.Node == line.Primary)
-            TellOnce($"{copy.Node} is the primary.");
-        else if (IsReady(line, copy))
-            TellOnce($"{copy.Node} has the data, and receives all changes.");
+        if (replica.Node == line.Primary)
+            PrintOnce($"{replica.Node} is the primary.");
+        else if (IsReady(line, replica))
+            PrintOnce($"{replica.Node} has the data, and receives all changes.");
         else if (
             line.Primary is not null
-            && copy is { Copied: null, Note.Length: > 0 }
-            && Lasts($"{copy.Node}: {copy.Note}")
+            && replica is { Copied: null, Note.Length: > 0 }
+            && Lasts($"{replica.Node}: {replica.Note}")
         )
-            TellOnce($"{copy.Node} waits: {copy.Note}");
+            PrintOnce($"{replica.Node} waits: {replica.Note}");
     }
 
     private bool Lasts(string note)
     {
         _since.TryAdd(note, Stopwatch.GetTimestamp());
-        return Stopwatch.GetElapsedTime(_since[note]) > Timeout;
+        return Stopwatch.GetElapsedTime(_since[note]) > ProblemDelay;
     }
 
-    private void TellOnce(string sentence)
+    private void PrintOnce(string sentence)
     {
-        if (!_told.Add(sentence))
+        if (!_printed.Add(sentence))
             return;
         Clear();
         output.WriteLine(sentence);
     }
 
-    private void Draw(IEnumerable<CopyLine> copies)
+    private void Draw(IEnumerable<CopyLine> replicas)
     {
         if (Console.IsOutputRedirected)
             return;
@@ -90,7 +93,7 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
         output.Write(
             string.Join(
                 "  ",
-                copies.Where(c => c.Copied is not null).Select(c => $"{c.Node} {ProgressBar.Of(c.Copied!.Value)}")
+                replicas.Where(c => c.Copied is not null).Select(c => $"{c.Node} {ProgressBar.Of(c.Copied!.Value)}")
             )
         );
         output.Flush();

@@ -4,12 +4,15 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>Other databases that are in the place of a copy. Their node replaces them only after a yes.</summary>
+/// <summary>Gets the operator's consent to replace an unrelated database in a replica's data directory. A node never
+/// replaces such data without that consent.</summary>
 internal static class OtherDatabases
 {
-    /// <summary>Before <c>drcm postgres reinit</c>: asks if the node has another database.</summary>
-    /// <param name="isSure">Nothing is asked.</param>
-    /// <exception cref="ControlException">The user did not confirm, or the node has not received the yes.</exception>
+    /// <summary>Before <c>drcm postgres reinit</c>: if the node has an unrelated database, asks for consent and sends
+    /// it to the node.</summary>
+    /// <param name="isSure"><c>--yes</c> was given: prints a warning instead of asking.</param>
+    /// <exception cref="ControlException">The user did not confirm, or the node has not received the
+    /// consent.</exception>
     public static async Task AskAsync(
         ControlClient client,
         string name,
@@ -33,9 +36,9 @@ internal static class OtherDatabases
             await AgreeAsync(client, name, host, DatabaseJobs.Reinit, cancellationToken);
     }
 
-    /// <summary>Brings a node the yes for the data that it has named.</summary>
+    /// <summary>Sends a node the consent to replace the data that the node has reported.</summary>
     /// <param name="job">The job that has to follow; null: none.</param>
-    /// <exception cref="ControlException">The node has not received it.</exception>
+    /// <exception cref="ControlException">The node has not received the consent.</exception>
     public static async Task AgreeAsync(
         ControlClient client,
         string name,
@@ -49,7 +52,7 @@ internal static class OtherDatabases
             throw new ControlException($"refused: {string.Join("; ", answer.Lines)}", "", ExitCodes.Failed);
     }
 
-    /// <returns>Null: the daemon is of a release that does not know the question.</returns>
+    /// <returns>Null: the daemon's release does not know the request.</returns>
     private static async Task<PostgresPlan?> FindAsync(
         ControlClient client,
         PostgresOtherDataRequest request,

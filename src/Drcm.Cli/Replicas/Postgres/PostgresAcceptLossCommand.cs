@@ -2,12 +2,11 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres accept-loss</c>: a node continues although only a lost host has the newest rows. Shows
-/// what is lost, and asks.</summary>
+/// <summary><c>drcm postgres accept-loss</c>: allows a failover although only a lost host has the newest commits. Shows
+/// what is lost, and asks for confirmation.</summary>
 internal static class PostgresAcceptLossCommand
 {
-    /// <summary>The word that confirms the command.</summary>
-    private const string Word = "lost";
+    private const string ConfirmationWord = "lost";
 
     private const string Explanation =
         "let a replica take over although only the last primary has the newest rows, because that host is lost for "
@@ -42,7 +41,7 @@ internal static class PostgresAcceptLossCommand
             "postgres accept-loss",
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still "
                 + "acknowledge rows, and they are lost, too.",
-            Word,
+            ConfirmationWord,
             "that its host is switched off and lost for good, or is the one that continues",
             "see it with --dry-run, then give --yes"
         );

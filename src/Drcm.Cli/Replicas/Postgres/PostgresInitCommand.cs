@@ -5,12 +5,11 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres init</c>: a replicated database begins with the data of this node. Shows what follows,
-/// asks, and then shows the progress of the copies.</summary>
+/// <summary><c>drcm postgres init</c>: initialises a replicated database from the data of this node. Shows the plan,
+/// asks for confirmation, and then shows the progress of the base backups.</summary>
 internal static class PostgresInitCommand
 {
-    /// <summary>The word that confirms the command.</summary>
-    private const string Word = "init";
+    private const string ConfirmationWord = "init";
 
     private const string Explanation =
         "begin a database with the PostgreSQL of this node. Run it on the node that has the data: "
@@ -34,7 +33,7 @@ internal static class PostgresInitCommand
                     Confirmation.Ask(
                         "postgres init",
                         string.Join('\n', PostgresPlanText.Of(plan)),
-                        Word,
+                        ConfirmationWord,
                         "that",
                         "see it with --dry-run, then give --yes"
                     );

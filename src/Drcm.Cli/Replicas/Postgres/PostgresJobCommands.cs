@@ -4,7 +4,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>The commands of <c>drcm postgres</c> that the daemon carries out in several steps, on any nodes.</summary>
+/// <summary><c>drcm postgres restart</c>, <c>reload</c> and <c>reinit</c>, and the parts that all job commands share. A
+/// job is work that the daemon carries out in several steps, on any nodes.</summary>
 internal static class PostgresJobCommands
 {
     private const string Nickname = "NICKNAME",

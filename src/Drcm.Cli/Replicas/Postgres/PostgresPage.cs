@@ -7,8 +7,8 @@ namespace Drcm.Cli.Replicas.Postgres;
 /// <summary>What <c>drcm postgres status</c> prints.</summary>
 internal static class PostgresPage
 {
-    /// <summary>These databases, and all that are stopped.</summary>
-    /// <param name="hasCopyNames">Also shows the <c>application_name</c> of each copy.</param>
+    /// <summary>Renders the given databases, and a line for each database that is stopped.</summary>
+    /// <param name="hasCopyNames">Also shows the <c>application_name</c> of each replica.</param>
     public static string Of(ClusterStatus status, ImmutableArray<DatabaseLine> databases, bool hasCopyNames = true)
     {
         var stopped = status.Slots.Where(s => s.Kind == ResourceKind.Postgres.Word() && s.StoppedWith is not null);
@@ -17,7 +17,7 @@ internal static class PostgresPage
         return parts is [] ? "There are no rows in [CM_POSTGRES].\n" : string.Join('\n', parts);
     }
 
-    /// <summary>A sentence without its full stop.</summary>
+    /// <summary>Why a database is stopped, and how it starts again: a sentence without its full stop.</summary>
     public static string WhyStopped(ClusterStatus status, SlotLine slot) =>
         JobFindings.JobOf(status, slot) is { } job
             ? $"{slot.Resource} is stopped for '{job}', and starts again by itself"
@@ -25,18 +25,19 @@ internal static class PostgresPage
         : $"{slot.Resource} is stopped by an operator; "
             + $"to start it, run drcm resource start {ShellWords.Quoted(slot.StoppedWith ?? slot.Slot)}";
 
-    /// <summary>The others may have another primary by now, so nothing is said about roles and takeovers.</summary>
+    /// <summary>The page of a node without quorum: only the last known WAL positions. It omits roles and failover,
+    /// because the other nodes may have a new primary by now.</summary>
     public static string WithoutQuorum(string node, ImmutableArray<DatabaseLine> databases) =>
         $"NO QUORUM: {node} does not know which node is the primary. Ask another node, or see drcm status.\n"
         + string.Concat(
             from line in databases
-            from copy in line.Copies
-            where copy.Position.Length > 0
-            select $"{line.Database}: {copy.Node} has last reported WAL up to {copy.Position}.\n"
+            from replica in line.Copies
+            where replica.Position.Length > 0
+            select $"{line.Database}: {replica.Node} has last reported WAL up to {replica.Position}.\n"
         );
 
-    private static string Of(ClusterStatus status, DatabaseLine line, TableModel copies) =>
-        $"{Heading(status, line)}\n{Promises(line)}\n{PlainTable.Render(copies)}{string.Concat(Settings(line))}";
+    private static string Of(ClusterStatus status, DatabaseLine line, TableModel replicas) =>
+        $"{Heading(status, line)}\n{Guarantees(line)}\n{PlainTable.Render(replicas)}{string.Concat(Settings(line))}";
 
     private static IEnumerable<string> Settings(DatabaseLine line)
     {
@@ -44,8 +45,8 @@ internal static class PostgresPage
             yield return $"{gap}.\n";
         if (line.Primary is not null && DatabaseFindings.PendingRestart(line) is { } pending)
             yield return $"{pending}: {DatabaseFindings.RestartOf(line)}\n";
-        foreach (var copy in line.Copies.Where(c => c.Differing is not null))
-            yield return $"{copy.Node} has other values than the primary: {copy.Differing}.\n";
+        foreach (var replica in line.Copies.Where(c => c.Differing is not null))
+            yield return $"{replica.Node} has other values than the primary: {replica.Differing}.\n";
     }
 
     private static string Heading(ClusterStatus status, DatabaseLine line) =>
@@ -63,7 +64,7 @@ internal static class PostgresPage
             _ => $"{line.Database} has no primary at this moment; it is about to get one.",
         };
 
-    private static string Promises(DatabaseLine line)
+    private static string Guarantees(DatabaseLine line)
     {
         if (line.Primary is null)
             return "";
@@ -74,11 +75,11 @@ internal static class PostgresPage
             : line.Needed == awaited.Length ? string.Join(" and ", awaited)
             : $"{line.Needed} of {string.Join(", ", awaited)}";
         return $"Commits wait for {whom}{(line.IsListInForce ? "" : ", as soon as PostgreSQL has that setting")} "
-            + $"({Choice(line)}).\n"
+            + $"({SyncSettings(line)}).\n"
             + $"{DatabaseFindings.Takeover(line)}\n";
     }
 
-    private static string Choice(DatabaseLine line) =>
+    private static string SyncSettings(DatabaseLine line) =>
         $"sync = {(line.Sync == SyncMode.Always ? "always" : "available")}"
             + $"{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
 
@@ -86,18 +87,18 @@ internal static class PostgresPage
         new(
             ["NODE", "COPY", "ROLE", "WAL UP TO", "BEHIND", "TO REPLAY", "DATA FROM", "TAKES OVER", "WHY NOT"],
             [
-                .. line.Copies.Select(copy =>
+                .. line.Copies.Select(replica =>
                     (Cell[])
                         [
-                            copy.Node,
-                            copy.Copy ?? "-",
-                            DatabaseTable.Role(line, copy),
-                            copy.Position.Length > 0 ? copy.Position : "-",
-                            DatabaseTable.Behind(copy),
-                            copy.Unreplayed > 0 ? DatabaseFindings.Size(copy.Unreplayed) : "-",
-                            DatabaseTable.Age(copy),
-                            DatabaseTable.TakesOver(line, copy),
-                            copy.Note,
+                            replica.Node,
+                            replica.Copy ?? "-",
+                            DatabaseTable.Role(line, replica),
+                            replica.Position.Length > 0 ? replica.Position : "-",
+                            DatabaseTable.Behind(replica),
+                            replica.Unreplayed > 0 ? DatabaseFindings.Size(replica.Unreplayed) : "-",
+                            DatabaseTable.Age(replica),
+                            DatabaseTable.TakesOver(line, replica),
+                            replica.Note,
                         ]
                 ),
             ]

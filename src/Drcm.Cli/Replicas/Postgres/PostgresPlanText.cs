@@ -3,7 +3,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>What an operator has to know before a database begins, one line for each fact.</summary>
+/// <summary>The plan that <c>drcm postgres init</c> shows before it asks for confirmation, one line for each
+/// fact.</summary>
 internal static class PostgresPlanText
 {
     public static IEnumerable<string> Of(PostgresPlan plan)

@@ -4,7 +4,7 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>The requests of <c>drcm postgres</c> that the node which is asked carries out itself.</summary>
+/// <summary>The requests of <c>drcm postgres</c> that the receiving node carries out itself.</summary>
 internal static class PostgresRequests
 {
     /// <summary>What <see cref="InitPostgresAsync"/> would do. The daemon asks the other nodes.</summary>
@@ -14,7 +14,7 @@ internal static class PostgresRequests
         CancellationToken cancellationToken
     ) => client.OneAsync(new PostgresPreviewRequest(name), a => a.Postgres, cancellationToken);
 
-    /// <summary>Begins a replicated database with the data of the node.</summary>
+    /// <summary>Initialises a replicated database from the data of the node.</summary>
     public static Task<CommandAnswer> InitPostgresAsync(
         this ControlClient client,
         string name,

@@ -3,12 +3,11 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres restore</c>: restores beside the data, shows where to look, asks, and replaces the
-/// database.</summary>
+/// <summary><c>drcm postgres restore</c>: restores a backup beside the live data, and shows how to inspect the result.
+/// After confirmation, the restored data replace the database on all nodes.</summary>
 internal static class PostgresRestoreCommand
 {
-    /// <summary>The word that confirms the command.</summary>
-    private const string Word = "replace";
+    private const string ConfirmationWord = "replace";
 
     public static Command Create()
     {
@@ -58,7 +57,7 @@ internal static class PostgresRestoreCommand
                     Confirmation.Ask(
                         "postgres restore",
                         $"All rows that {request.Database} has beyond these data are given up.",
-                        Word,
+                        ConfirmationWord,
                         "that on all nodes",
                         "look at the rows, then run the command that replaces it with --yes"
                     );

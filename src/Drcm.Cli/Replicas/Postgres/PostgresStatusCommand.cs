@@ -3,7 +3,7 @@ using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres status</c>: every copy of each database in detail.</summary>
+/// <summary><c>drcm postgres status</c>: shows the primary and the replicas of each database in detail.</summary>
 internal static class PostgresStatusCommand
 {
     private const string Kind = "postgres:";

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres switchover</c>. The daemon carries it out in its <c>SwitchoverPlan</c>.</summary>
+/// <summary><c>drcm postgres switchover</c>: a planned move of the primary to a replica. The daemon's
+/// <c>SwitchoverPlan</c> carries it out.</summary>
 internal static class PostgresSwitchoverCommand
 {
     public static Command Create()

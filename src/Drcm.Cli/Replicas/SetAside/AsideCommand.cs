@@ -82,7 +82,8 @@ internal static class AsideCommand
         : status.Cluster.FeatureLevel < FeatureLevel.Fifth ? "not every node is upgraded"
         : null;
 
-    /// <summary>Not a row of a table: a path has to stay whole, so that it can be copied.</summary>
+    /// <summary>Formats one item of the list. The list is no table, because a path has to stay whole for copy and
+    /// paste.</summary>
     private static string Entry(SetAsideLine line, DateTimeOffset now) =>
         $"{line.Node} {ShellWords.Quoted(line.Path)}\n"
         + $"  {Words.Size(line.Bytes)} of {line.Subject}, since {TimeText.Short(line.Since, now)}, "

@@ -2,13 +2,15 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>The servers of one kind of database on this host.</summary>
+/// <summary>Finds this host's servers of one database product, such as PostgreSQL, and creates their drivers.</summary>
 internal interface IDatabaseServers
 {
-    /// <summary>Finds the server of a row.</summary>
-    /// <param name="hasBegun">Whether the log has the database. Asked once, after the search.</param>
-    /// <param name="progressed">Called when the next report will tell something new.</param>
-    /// <exception cref="ReplicaException">There is none, or this node cannot run it. It may be repeated.</exception>
+    /// <summary>Finds the server of a configured database, and returns a driver for it.</summary>
+    /// <param name="hasBegun">Whether the cluster log has the database as initialised. Called once, after the
+    /// search.</param>
+    /// <param name="progressed">Called when the driver has something new to report.</param>
+    /// <exception cref="ReplicaException">There is no such server, or this node cannot run it. The call may be
+    /// retried.</exception>
     /// <exception cref="IOException">A disk refuses.</exception>
     Task<IReplicaDriver> OpenAsync(
         DatabaseDefinition row,
@@ -19,10 +21,11 @@ internal interface IDatabaseServers
         CancellationToken cancellationToken
     );
 
-    /// <summary>Ends the server of a row at once, if drcm has started it. The data stay.</summary>
+    /// <summary>Stops the database's server at once, if drcm has started it. The data stay.</summary>
     Task EndAsync(DatabaseDefinition row);
 
-    /// <summary>An operator wants a new copy where the node finds no data any more.</summary>
-    /// <exception cref="IOException">The spool refuses.</exception>
+    /// <summary>Gives up a replica whose data the node no longer finds, because an operator has asked for a new base
+    /// backup.</summary>
+    /// <exception cref="IOException">The spool cannot be written.</exception>
     void GiveUpReplica(DatabaseDefinition row);
 }

@@ -2,12 +2,15 @@ using Drcm.StateMachine.Leases.Guarding;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>Stops the primaries of this node at their <see cref="PrimaryDeadline"/>. Calls return at once.</summary>
+/// <summary>Stops a primary on this node that has neither a lease nor replicas that confirm its commits, so that
+/// clients move to the new primary. <see cref="PrimaryDeadline"/> says when. Calls return at once.</summary>
 internal interface IPrimaryWatch : IAsyncDisposable
 {
+    /// <summary>Sets the time at which the node's lease ends.</summary>
     /// <param name="end">Null: the node has no lease.</param>
     void LeaseMoved(TimeSpan? end);
 
+    /// <summary>Records whether the deadline applies to a running server.</summary>
     /// <param name="server">The main process of a server.</param>
     /// <param name="needsBacking">See <see cref="PrimaryDeadline.Applies"/>.</param>
     void See(int server, bool needsBacking);

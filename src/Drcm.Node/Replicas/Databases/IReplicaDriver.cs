@@ -2,72 +2,79 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>Runs the copy of one database on this node: carries out the newest order, and reports. Orders may come at
-/// any time and as often as wanted; reports are asked for one at a time. The server outlives its driver.</summary>
+/// <summary>Controls this node's server of one database, as primary or as replica. <see cref="LocalReplica"/> derives
+/// an order from the cluster log, such as to follow a primary or to stop. The driver carries out the newest order in
+/// the background, and reports the server's state. Orders may come at any time and may repeat; reports are requested
+/// one at a time. The server outlives its driver.</summary>
 internal interface IReplicaDriver : IAsyncDisposable
 {
-    /// <summary>The main process of the server; null: it does not run.</summary>
+    /// <summary>The id of the server's main process; null: the server does not run.</summary>
     int? Server { get; }
 
-    /// <summary><see cref="StopReplica"/> is done, or nothing was ever ordered.</summary>
+    /// <summary>Whether the order <see cref="StopReplica"/> is done, or nothing was ever ordered.</summary>
     bool HasStopped { get; }
 
-    /// <summary>The last report has got no answer of the server yet.</summary>
+    /// <summary>Whether the query for the last report still waits for the server's answer.</summary>
     bool IsAsking { get; }
 
-    /// <summary>The driver has the files as they were before the database began.</summary>
+    /// <summary>Whether the driver was opened before the database was initialised, so that it knows the files as they
+    /// were then.</summary>
     bool IsOpenedBeforeInit { get; }
 
-    /// <summary>Orders have changed a server that ran without drcm, and it has neither served nor followed
-    /// since.</summary>
+    /// <summary>Whether initialisation is under way: orders have changed a server that ran without drcm, and the server
+    /// has neither served as primary nor followed one since.</summary>
     bool IsBeginning { get; }
 
-    /// <summary>Another database is in the place of the copy, and is left alone. The node has no copy to report.
-    /// </summary>
+    /// <summary>Whether the data directory holds an unrelated database. The driver leaves that database alone, and the
+    /// node has no replica to report.</summary>
     bool HasOtherDatabase => false;
 
-    /// <summary>The server and the files are left to the administrator.</summary>
+    /// <summary>Maintenance mode: the server and its files are left to the administrator.</summary>
     bool IsMaintained { get; set; }
 
-    /// <summary>The data may be elsewhere than where they were found.</summary>
+    /// <summary>Whether the data directory may have moved since the driver was opened.</summary>
     bool MayHaveMoved { get; }
 
     /// <summary>All known problems of the replica, the most urgent first. Asks neither server nor disk.</summary>
     IReadOnlyList<ReplicaProblem> Problems { get; }
 
-    /// <summary>The settings have a lower limit than the server, which only a stop of the primary lowers.</summary>
+    /// <summary>Whether the settings lower a limit of the running server, such as <c>max_connections</c>. That takes
+    /// effect only after a stop of the primary.</summary>
     bool HasLowerLimit { get; }
 
     IRestorer Restorer { get; }
 
     IUpgrader Upgrader { get; }
 
-    /// <summary>Checks the files of the server with the settings of cm.cfg, and has it read them. Completes only
-    /// while it serves or follows.</summary>
-    /// <returns>Why it keeps its former settings; null: it does not.</returns>
+    /// <summary>Checks the server's configuration files with the settings of cm.cfg, and reloads them. Completes only
+    /// while the server is primary or follows one.</summary>
+    /// <returns>Why the server keeps its former settings; null: the reload has succeeded.</returns>
     Task<string?> ReloadAsync();
 
-    /// <summary>Has the server write what it has in memory, so that its next stop is short.</summary>
+    /// <summary>Runs a checkpoint, so that the server's next stop is short.</summary>
     /// <exception cref="ReplicaException">The server cannot be asked.</exception>
     Task FlushAsync(CancellationToken cancellationToken);
 
-    /// <summary>At the next <see cref="Take"/>, a replica copies all data again, and keeps those that it has.</summary>
-    /// <returns>Why that has failed; null: it has the new data.</returns>
+    /// <summary>Requests a new base backup of a replica, which begins at the next <see cref="Take"/>. The former data
+    /// are set aside.</summary>
+    /// <returns>Why the base backup has failed; null: the replica has the new data.</returns>
     Task<string?> ReplaceAsync();
 
-    /// <summary>Replaces the order before. The same order again changes nothing.</summary>
+    /// <summary>Sets the order to carry out, in place of the previous one. Repeating an order changes
+    /// nothing.</summary>
     void Take(ReplicaOrder order);
 
     /// <exception cref="ReplicaException">The server cannot be asked.</exception>
     Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken);
 
-    /// <summary>Has the server end. The present order starts it again.</summary>
+    /// <summary>Stops the server for a restart: the current order starts it again.</summary>
     void EndServer();
 
-    /// <summary>The next order counts as a new one, whatever its index is.</summary>
+    /// <summary>Makes the next order count as new, whatever its log index is.</summary>
     void Forget();
 
-    /// <summary>After the driver is disposed of: stops the server in order, if drcm has started it.</summary>
+    /// <summary>Shuts the server down cleanly, if drcm has started it. Called after the driver is disposed
+    /// of.</summary>
     /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
     Task StopServerAsync(CancellationToken cancellationToken);
 }

@@ -1,22 +1,23 @@
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>This node's part in a major upgrade. The new version gets a place of its own, which counts when the row of
-/// the database names it. Each method throws <see cref="ReplicaException"/> or <see cref="IOException"/> with the
-/// remedy.</summary>
+/// <summary>This node's part in a major upgrade. The new version gets its own data directory, which is used once the
+/// database's row in cm.cfg names it. Each method throws <see cref="ReplicaException"/> or <see cref="IOException"/>
+/// with the remedy.</summary>
 internal interface IUpgrader
 {
-    /// <summary>Refuses what cannot be upgraded. Changes nothing.</summary>
+    /// <summary>Throws if the database cannot be upgraded. Changes nothing.</summary>
     Task<UpgradeFacts> InspectAsync(UpgradeGoal goal);
 
-    /// <summary>Makes that place, and tries the new version there, while the server runs. The node removes it by itself
-    /// after the next promotion of the former version.</summary>
+    /// <summary>Creates the new data directory, and tries the new version there while the old server runs. The node
+    /// removes the directory by itself after the next promotion of the former version.</summary>
     Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal);
 
-    /// <summary>Upgrades the data of the primary when it has stopped. The node undoes that by itself if the database
-    /// starts with its former row.</summary>
+    /// <summary>Upgrades the data of the primary once it has stopped. The node undoes the upgrade by itself if the
+    /// database starts with its former row of cm.cfg.</summary>
     Task<UpgradeFacts> RunAsync(UpgradeGoal goal);
 
-    /// <summary>Removes what <see cref="PrepareAsync"/> has made. Only before the database is stopped for it.</summary>
+    /// <summary>Removes what <see cref="PrepareAsync"/> has made. Allowed only before the database is stopped for the
+    /// upgrade.</summary>
     Task DiscardAsync();
 }
 
@@ -24,11 +25,12 @@ internal interface IUpgrader
 /// <param name="After">Log index of the promotion under which the primary serves.</param>
 internal sealed record UpgradeGoal(int Version, long After);
 
-/// <param name="Cluster">The new value for the row of the database.</param>
+/// <summary>The result of one step of an upgrade on one node.</summary>
+/// <param name="Cluster">The new PostgreSQL cluster, as the database's row in cm.cfg has to name it.</param>
 /// <param name="Warnings">Sentences for the plan.</param>
 /// <param name="Tasks">Sentences: what is left to the operator afterwards.</param>
-/// <param name="Copy">Name of the upgraded data as a copy; empty: there are none yet.</param>
-/// <param name="Position">End of their WAL.</param>
+/// <param name="Copy">The copy name of the upgraded data; empty: there are none yet.</param>
+/// <param name="Position">The end of the WAL of the upgraded data.</param>
 internal sealed record UpgradeFacts(
     string Cluster,
     string[] Warnings,

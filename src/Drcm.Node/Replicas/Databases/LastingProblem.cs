@@ -1,6 +1,7 @@
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>During a takeover, connections fail and are tried again. People hear only of what lasts.</summary>
+/// <summary>Debounces a problem: reports it only after it has lasted for <see cref="Timeout"/>. During a takeover,
+/// connections fail and are retried, which should alarm nobody.</summary>
 internal sealed class LastingProblem(TimeProvider time)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -8,14 +9,15 @@ internal sealed class LastingProblem(TimeProvider time)
     private long _fineAt = time.GetTimestamp();
     private (string? Text, long Since) _seen;
 
-    /// <summary>Null: there is none. Each new text is an event in the log, so it replaces another only when it has
-    /// lasted itself, and differs in more than figures.</summary>
+    /// <summary>The problem to report; null: there is none. Each new text is an event in the cluster log, so it
+    /// replaces another only when it has lasted itself, and differs in more than digits.</summary>
     public string? Text { get; private set; }
 
-    /// <summary>It has been told for a while. Its cause may be repaired, and the attempt that shows this still under
-    /// way.</summary>
+    /// <summary>Whether there has been a problem for twice the timeout. Its cause may be repaired by now, with the
+    /// retry that would show this still under way.</summary>
     public bool IsOld => Text is not null && time.GetElapsedTime(_fineAt) >= 2 * Timeout;
 
+    /// <summary>Records the problem that a poll has found, or null for none.</summary>
     /// <returns>Whether <see cref="Text"/> has changed.</returns>
     public bool See(string? problem)
     {
@@ -25,12 +27,12 @@ internal sealed class LastingProblem(TimeProvider time)
             _fineAt = time.GetTimestamp();
         else if (time.GetElapsedTime(Text is null ? _fineAt : _seen.Since) < Timeout)
             return false;
-        if (WithoutFigures(problem) == WithoutFigures(Text))
+        if (WithoutDigits(problem) == WithoutDigits(Text))
             return false;
         Text = problem;
         return true;
     }
 
-    private static string? WithoutFigures(string? text) =>
+    private static string? WithoutDigits(string? text) =>
         text is null ? null : string.Concat(text.Where(c => !char.IsDigit(c)));
 }

@@ -8,50 +8,54 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>This node's copy of one database: passes the orders of the log to its driver, and looks at the
-/// result.</summary>
+/// <summary>The control loop for this node's server of one database, as primary or as replica. Each round derives an
+/// order from the cluster log, passes it to the <see cref="IReplicaDriver"/>, and polls the server's state for the
+/// leader. Operators' restarts, reloads and new base backups also go through this class.</summary>
 internal sealed class LocalReplica : IAsyncDisposable
 {
-    /// <summary>The steps of a takeover announce themselves. More looks would only slow them down.</summary>
+    /// <summary>The shortest poll interval. Each step of a takeover wakes the loop itself, so more polls would only
+    /// slow the takeover down.</summary>
     private static readonly TimeSpan PollIntervalMin = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>The end of the server is noticed without looks.</summary>
+    /// <summary>The longest poll interval. The exit of the server is noticed without polling.</summary>
     private static readonly TimeSpan PollIntervalMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Looks are rarer the longer nothing has changed: this part of the time since then.</summary>
-    private const double LookShare = 0.25;
+    /// <summary>The poll interval as a fraction of the time since the server's state last changed.</summary>
+    private const double PollBackoffFactor = 0.25;
 
-    /// <summary>A server that works is cared for every few seconds.</summary>
+    /// <summary>How long a command waits for a reload, or for a running server's problem to clear. The driver of a
+    /// healthy server handles a reload within a few seconds.</summary>
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(30);
 
     private readonly NodeId _self;
     private readonly IDatabaseServers _servers;
-    private readonly Action _tell;
-    private readonly Action<int> _isRunning;
+    private readonly Action _onChanged;
+    private readonly Action<int> _onNewServer;
     private readonly IPrimaryWatch? _watch;
-    private readonly SemaphoreSlim _news = new(0);
+    private readonly SemaphoreSlim _wakeUp = new(0);
     private readonly CancellationTokenSource _end = new();
     private readonly LastingProblem _problem;
-    private readonly LastingProblem _ofCopy;
-    private readonly LastingProblem _ofArchive;
-    private readonly LastingProblem _ofSettings;
-    private readonly LastingProblem _ofPromotion;
-    private readonly LastingProblem _ofClients;
+    private readonly LastingProblem _replicaProblem;
+    private readonly LastingProblem _archiveProblem;
+    private readonly LastingProblem _settingsProblem;
+    private readonly LastingProblem _promotionProblem;
+    private readonly LastingProblem _clientsProblem;
     private readonly Task _running;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
     private volatile bool _isStopping;
     private volatile bool _isStopWanted;
     private volatile bool _isAnotherHistory;
-    private volatile TaskCompletionSource _looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IReplicaDriver? _driver;
 
     private long _changedAt;
     private int _server;
 
     /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
-    /// <param name="isRunning">Receives the main process of a server that was not there before.</param>
-    /// <param name="former">The end of the copy before an upgrade, which has the same files in the spool.</param>
+    /// <param name="isRunning">Receives the process id of each newly seen server.</param>
+    /// <param name="former">Completes when the instance from before a major upgrade has ended. The loop waits for that,
+    /// because both use the same files in the spool.</param>
     /// <param name="watch">Null: a primary runs on without a lease.</param>
     public LocalReplica(
         NodeId self,
@@ -69,10 +73,10 @@ internal sealed class LocalReplica : IAsyncDisposable
     {
         Time = time ?? TimeProvider.System;
         _changedAt = Time.GetTimestamp();
-        (_problem, _ofCopy, _ofArchive) = (new(Time), new(Time), new(Time));
-        (_ofSettings, _ofPromotion, _ofClients) = (new(Time), new(Time), new(Time));
+        (_problem, _replicaProblem, _archiveProblem) = (new(Time), new(Time), new(Time));
+        (_settingsProblem, _promotionProblem, _clientsProblem) = (new(Time), new(Time), new(Time));
         (Moves, _watch) = (moves, watch);
-        (_self, Row, _servers, _tell, _isRunning) = (self, row, servers, tell, isRunning);
+        (_self, Row, _servers, _onChanged, _onNewServer) = (self, row, servers, tell, isRunning);
         (_database, _isMaintained) = (database, isMaintained);
         _running = Task.Run(() => RunAsync(former ?? Task.CompletedTask));
     }
@@ -81,16 +85,17 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     public TimeProvider Time { get; }
 
-    /// <summary>They end with the copy.</summary>
+    /// <summary>The database's switchover hooks, which are disposed of with this object.</summary>
     public MoveCommands Moves { get; }
 
-    /// <summary>Completes when nobody looks after the copy any more; faulted by a mistake in the program.</summary>
+    /// <summary>Completes when the control loop has ended; faults on a bug.</summary>
     public Task Ended => _running;
 
-    /// <summary>Null: nobody has looked yet, or this node cannot find the database.</summary>
+    /// <summary>The server's state at the last poll; null: there was no poll yet, or this node cannot find the
+    /// database.</summary>
     public ReplicaReport? Report { get; private set; }
 
-    /// <summary>Why the copy does not do what the log orders, and what helps; null: no problem has lasted.</summary>
+    /// <summary>Why the server does not do what the log orders, with the remedy; null: no problem has lasted.</summary>
     public string? Problem => _problem.Text;
 
     /// <inheritdoc cref="LastingProblem.IsOld"/>
@@ -101,27 +106,28 @@ internal sealed class LocalReplica : IAsyncDisposable
         (
             ((string What, string? Why)[])
                 [
-                    (Row.Id.ToString(), _ofCopy.Text),
-                    (DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text),
-                    (DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
-                    (DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
-                    (DatabaseRemarks.Clients(Row.Id.Nickname), _ofClients.Text),
+                    (Row.Id.ToString(), _replicaProblem.Text),
+                    (DatabaseRemarks.Archive(Row.Id.Nickname), _archiveProblem.Text),
+                    (DatabaseRemarks.Settings(Row.Id.Nickname), _settingsProblem.Text),
+                    (DatabaseRemarks.Promotion(Row.Id.Nickname), _promotionProblem.Text),
+                    (DatabaseRemarks.Clients(Row.Id.Nickname), _clientsProblem.Text),
                 ]
         )
             .Where(u => u.Why is not null)
             .Select(u => new UnfitReport(u.What, u.Why!));
 
-    /// <summary>The copy serves clients under the newest promotion.</summary>
+    /// <summary>Whether the server serves clients as primary under the newest promotion.</summary>
     public bool IsPrimary =>
         _database is { AwaitsPrimary: false } database
         && Report is { Role: ReplicaRole.Primary } report
         && database.Last.Node == _self
         && report.Used == database.Last.At;
 
-    /// <summary>The log has promoted another node, or is about to.</summary>
+    /// <summary>Whether the log has promoted another node, or is about to.</summary>
     public bool IsPassedOver => _database is { } database && database.PrimaryNode != _self;
 
-    /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
+    /// <summary>Whether the log has ordered a switchover away from this primary. Then the exit of its server is no
+    /// failure.</summary>
     public bool IsSwitchingOver =>
         _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
 
@@ -132,33 +138,35 @@ internal sealed class LocalReplica : IAsyncDisposable
         set => _isStopWanted = value;
     }
 
-    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The replicas receive
-    /// its last WAL.</summary>
+    /// <summary>Whether this primary has to stop now, because an operator has stopped its resource. So it stops after
+    /// the resources that need it, and before those that it needs. The replicas receive its last WAL.</summary>
     private bool StopsFirst => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
 
-    /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
+    /// <summary>Passes the database's newest state in the cluster log to the loop.</summary>
+    /// <param name="database">Null: the database is not initialised, and its server is left as it is.</param>
     public void Follow(DatabaseState? database, bool isMaintained)
     {
         (_isMaintained, _database) = (isMaintained, database);
         LookAgain();
     }
 
-    /// <summary>The log has another history.</summary>
+    /// <summary>Makes the driver forget its order, because the cluster log was replaced by another history.</summary>
     public void BeginAnew() => _isAnotherHistory = true;
 
     public void LookAgain()
     {
-        if (_news.CurrentCount == 0)
-            _news.Release();
+        if (_wakeUp.CurrentCount == 0)
+            _wakeUp.Release();
     }
 
-    /// <summary>Completes after the next look.</summary>
-    public Task NextLook => _looked.Task;
+    /// <summary>Completes after the next poll.</summary>
+    public Task NextLook => _polled.Task;
 
-    /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>
+    /// <summary>Whether the primary's resource (<see cref="PrimaryWork"/>) counts as started on this node.</summary>
     public bool HasRole { get; set; } = true;
 
-    /// <summary>Returns when a primary that stops with its role has ended; for any other server, at once.</summary>
+    /// <summary>Waits until a primary that stops with its resource has exited. Returns at once for any other
+    /// server.</summary>
     public async Task UntilPrimaryStoppedAsync(CancellationToken cancellationToken)
     {
         LookAgain();
@@ -167,10 +175,10 @@ internal sealed class LocalReplica : IAsyncDisposable
     }
 
     /// <summary>Restarts the server of a replica. Returns when it receives WAL again.</summary>
-    /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
+    /// <exception cref="ReplicaException">The log has no order for the replica, or a problem lasts.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        var driver = Ordered();
+        var driver = ActiveDriver();
         var former = driver.Server;
         driver.EndServer();
         await UntilStreamingAsync(() => former != _server, cancellationToken);
@@ -178,10 +186,10 @@ internal sealed class LocalReplica : IAsyncDisposable
     }
 
     /// <summary>Has the server check and read its settings.</summary>
-    /// <exception cref="ReplicaException">It keeps its former ones.</exception>
+    /// <exception cref="ReplicaException">The server keeps its former settings.</exception>
     public async Task ReloadAsync(CancellationToken cancellationToken)
     {
-        var reloaded = Ordered().ReloadAsync();
+        var reloaded = ActiveDriver().ReloadAsync();
         await ((Task)reloaded.WaitAsync(ReloadTimeout, Time, cancellationToken)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing
         );
@@ -199,13 +207,13 @@ internal sealed class LocalReplica : IAsyncDisposable
             throw new ReplicaException($"it runs with its former settings, because {why}");
     }
 
-    /// <exception cref="ReplicaException">The node does not find its copy.</exception>
-    public IRestorer Restorer => Found.Restorer;
+    /// <exception cref="ReplicaException">The node has not found its data.</exception>
+    public IRestorer Restorer => OpenedDriver.Restorer;
 
-    /// <exception cref="ReplicaException">The node does not find its copy.</exception>
-    public IUpgrader Upgrader => Found.Upgrader;
+    /// <exception cref="ReplicaException">The node has not found its data.</exception>
+    public IUpgrader Upgrader => OpenedDriver.Upgrader;
 
-    private IReplicaDriver Found =>
+    private IReplicaDriver OpenedDriver =>
         _driver ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
 
     /// <summary>See <see cref="IReplicaDriver.HasOtherDatabase"/>.</summary>
@@ -215,10 +223,10 @@ internal sealed class LocalReplica : IAsyncDisposable
     public bool HasLowerLimit => _driver?.HasLowerLimit == true;
 
     /// <summary>See <see cref="IReplicaDriver.FlushAsync"/>.</summary>
-    public Task FlushAsync(CancellationToken cancellationToken) => Ordered().FlushAsync(cancellationToken);
+    public Task FlushAsync(CancellationToken cancellationToken) => ActiveDriver().FlushAsync(cancellationToken);
 
-    /// <summary>Copies all data of a replica again. Returns when it receives WAL.</summary>
-    /// <exception cref="ReplicaException">The log has no order for the copy, or a problem lasts.</exception>
+    /// <summary>Replaces a replica's data with a new base backup. Returns when the replica receives WAL.</summary>
+    /// <exception cref="ReplicaException">The log has no order for the replica, or a problem lasts.</exception>
     /// <exception cref="IOException">The spool refuses.</exception>
     public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
@@ -227,7 +235,7 @@ internal sealed class LocalReplica : IAsyncDisposable
             _servers.GiveUpReplica(Row);
         else
         {
-            var replaced = Ordered().ReplaceAsync();
+            var replaced = ActiveDriver().ReplaceAsync();
             LookAgain();
             while (!replaced.IsCompleted && !_running.IsCompleted && !IsStopWanted)
                 await Task.WhenAny(replaced, NextLook, _running).WaitAsync(cancellationToken);
@@ -237,7 +245,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         await UntilStreamingAsync(() => Report?.Copy != former, cancellationToken);
     }
 
-    private IReplicaDriver Ordered() =>
+    private IReplicaDriver ActiveDriver() =>
         _database is null || _driver is not { } driver
             ? throw new ReplicaException(Problem ?? $"{Row.Id} has not begun; see {Row.Id.Kind.Command("status")}")
         : IsStopWanted ? throw new ReplicaException(WhyStopped)
@@ -263,7 +271,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         }
     }
 
-    /// <summary>cm.cfg has the row no longer: stops the server, if the log has begun to order it.</summary>
+    /// <summary>Ends the loop, and stops the server if the database is initialised. Called when the database is no
+    /// longer configured for this node.</summary>
     public async Task StopAsync()
     {
         _isStopping = true;
@@ -293,9 +302,9 @@ internal sealed class LocalReplica : IAsyncDisposable
                 _driver = await DriverAsync();
                 // The order comes first: a takeover should not wait for an answer of the server.
                 if (Report is { } last)
-                    Order(_driver, last);
+                    SendOrder(_driver, last);
                 var report = await _driver.ReportAsync(_end.Token);
-                Order(_driver, report);
+                SendOrder(_driver, report);
                 problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
                 See(report);
             }
@@ -309,17 +318,17 @@ internal sealed class LocalReplica : IAsyncDisposable
             }
             Moves.See(IsPrimary);
             TrackProblems(problem);
-            Interlocked.Exchange(ref _looked, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
-            using var timer = Time.CreateTimer(_ => LookAgain(), null, Pace(), Timeout.InfiniteTimeSpan);
-            await _news.WaitAsync(_end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Interlocked.Exchange(ref _polled, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+            using var timer = Time.CreateTimer(_ => LookAgain(), null, NextPollInterval(), Timeout.InfiniteTimeSpan);
+            await _wakeUp.WaitAsync(_end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     private async Task<IReplicaDriver> DriverAsync()
     {
         var isMaintained = _isMaintained;
-        // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn
-        // the database.
+        // Reopen the driver if the administrator may have moved the data in maintenance, or changed the port before the
+        // initialisation, or if the log has withdrawn the initialisation.
         if (
             _driver is { } idle
             && !isMaintained
@@ -340,8 +349,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         return await _servers.OpenAsync(Row, () => _database is not null, isMaintained, Moves, LookAgain, _end.Token);
     }
 
-    /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its
-    /// disk.</summary>
+    /// <summary>Ends the loop, and shuts the server down cleanly. A host that shuts down would otherwise fail to
+    /// unmount the disk, and then kill the server.</summary>
     /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
     public async Task ShutDownAsync(CancellationToken cancellationToken)
     {
@@ -358,7 +367,7 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });
 
-    private void Order(IReplicaDriver driver, ReplicaReport report)
+    private void SendOrder(IReplicaDriver driver, ReplicaReport report)
     {
         if (_isAnotherHistory)
             driver.Forget();
@@ -383,22 +392,22 @@ internal sealed class LocalReplica : IAsyncDisposable
             if (Report is null)
                 return;
             Report = null;
-            _tell();
+            _onChanged();
             return;
         }
         if (_driver!.Server is { } server)
         {
             if (server != _server)
-                _isRunning(_server = server);
+                _onNewServer(_server = server);
             _watch?.See(server, PrimaryDeadline.Applies(_database, report, _isMaintained));
         }
         if (report.Equals(Report))
             return;
-        // A server that is written to has a new position at each look.
+        // Ignore the WAL position, which changes at each poll of a busy server.
         if (Report is not { } former || !former.Steady().Equals(report.Steady()))
             _changedAt = Time.GetTimestamp();
         Report = report;
-        _tell();
+        _onChanged();
     }
 
     private void TrackProblems(string? problem)
@@ -407,22 +416,22 @@ internal sealed class LocalReplica : IAsyncDisposable
         var problems = _driver?.Problems ?? [];
         bool[] changes =
         [
-            _ofCopy.See(problem ?? problems.TextFor(ProblemEffects.NeedsRepair)),
-            _ofArchive.See(problems.TextFor(ProblemEffects.BackupsAtRisk)),
-            _ofSettings.See(problems.TextFor(ProblemEffects.DiffersFromPrimary)),
-            _ofPromotion.See(problems.TextFor(ProblemEffects.PromotionAtRisk)),
-            _ofClients.See(Moves.Problem),
+            _replicaProblem.See(problem ?? problems.TextFor(ProblemEffects.NeedsRepair)),
+            _archiveProblem.See(problems.TextFor(ProblemEffects.BackupsAtRisk)),
+            _settingsProblem.See(problems.TextFor(ProblemEffects.DiffersFromPrimary)),
+            _promotionProblem.See(problems.TextFor(ProblemEffects.PromotionAtRisk)),
+            _clientsProblem.See(Moves.Problem),
         ];
         if (changes.Contains(true))
-            _tell();
+            _onChanged();
     }
 
-    private TimeSpan Pace()
+    private TimeSpan NextPollInterval()
     {
-        // The next look waits for the open answer itself.
+        // The next poll itself waits for the pending answer.
         if (_driver is { IsAsking: true })
             return PollIntervalMin;
-        var wait = Time.GetElapsedTime(_changedAt) * LookShare;
+        var wait = Time.GetElapsedTime(_changedAt) * PollBackoffFactor;
         return wait < PollIntervalMin ? PollIntervalMin
             : wait > PollIntervalMax ? PollIntervalMax
             : wait;

@@ -7,16 +7,16 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>This node's copies of replicated databases. Each does what the log orders, and is reported after each
-/// change. Thread-safe.</summary>
+/// <summary>Keeps one <see cref="LocalReplica"/> for each database that this node runs. Passes each new cluster state
+/// to the replicas, and publishes their reports after each change. Thread-safe.</summary>
 internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsyncDisposable
 {
-    /// <summary>The unit of the daemon has 100 s to stop.</summary>
+    /// <summary>How long a shutdown waits for the servers. The daemon's systemd unit has 100 s to stop.</summary>
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(60);
 
     private readonly Lock _lock = new();
-    private readonly Lock _telling = new();
-    private readonly SortedDictionary<ResourceId, LocalReplica> _copies = [];
+    private readonly Lock _publishLock = new();
+    private readonly SortedDictionary<ResourceId, LocalReplica> _replicas = [];
     private readonly List<Task> _ending = [];
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClusterState _state = ClusterState.Empty;
@@ -25,26 +25,28 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Never completes, but is faulted by a mistake in the program.</summary>
+    /// <summary>Faults when a bug ends a replica's control loop; never completes otherwise.</summary>
     public Task Failed => _failed.Task;
 
     /// <summary>The servers of each kind of database. Filled before the first <see cref="Follow"/>.</summary>
     public Dictionary<ResourceKind, IDatabaseServers> Servers { get; } = [];
 
-    /// <summary>Is disposed of with the copies. Null: a primary runs on without a lease.</summary>
+    /// <summary>Stops primaries that are cut off, and is disposed of with this object. Null: a primary runs on without
+    /// a lease.</summary>
     public IPrimaryWatch? Watch { get; init; }
 
-    /// <summary>Receives all copies, and why some cannot do what the log orders.</summary>
+    /// <summary>Receives the reports of all replicas, and their lasting problems.</summary>
     public Action<ImmutableArray<ReplicaReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
-    /// <summary>Receives the main process of each running server, whose end has to be told to
-    /// <see cref="LookAgain"/>.</summary>
+    /// <summary>Receives the process id of each running server. The receiver has to call <see cref="LookAgain"/> when
+    /// that process exits.</summary>
     public Action<ResourceId, int>? Running { get; set; }
 
     /// <summary>Receives what an administrator should know.</summary>
     public Action<string> Notice { get; set; } = _ => { };
 
-    /// <summary>The node has applied another entry of the log. Returns at once.</summary>
+    /// <summary>Passes the state after a new log entry to the replicas, and adds or removes replicas as configured.
+    /// Returns at once.</summary>
     public void Follow(ClusterState state)
     {
         lock (_lock)
@@ -58,40 +60,40 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                     : !_state.Nodes.ContainsKey(self)
             )
                 return;
-            foreach (var (id, copy) in _copies)
-                copy.IsStopWanted = Stops.EndsServers(state, id);
-            if (!IsSameForCopies(state))
+            foreach (var (id, replica) in _replicas)
+                replica.IsStopWanted = Stops.EndsServers(state, id);
+            if (!IsSameForReplicas(state))
             {
                 _state = state;
                 Configure(state.Definition!);
-                foreach (var (id, copy) in _copies)
-                    copy.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
+                foreach (var (id, replica) in _replicas)
+                    replica.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
             }
-            foreach (var (id, copy) in _copies)
-                copy.Moves.Follow(SwitchoverFacts.Of(state, id, self));
+            foreach (var (id, replica) in _replicas)
+                replica.Moves.Follow(SwitchoverFacts.Of(state, id, self));
         }
     }
 
-    private bool IsSameForCopies(ClusterState state) =>
+    private bool IsSameForReplicas(ClusterState state) =>
         ReferenceEquals(state.Definition, _state.Definition)
         && ReferenceEquals(state.Databases, _state.Databases)
         && state.InMaintenance == _state.InMaintenance
         && ReferenceEquals(state.Maintained, _state.Maintained);
 
-    /// <summary>The log has another history, in which the same index may mean something else.</summary>
+    /// <summary>Starts over with a log of another history, in which the same index may mean something else.</summary>
     public void BeginAnew(ClusterState state)
     {
         lock (_lock)
         {
             _state = ClusterState.Empty;
-            foreach (var copy in _copies.Values)
-                copy.BeginAnew();
+            foreach (var replica in _replicas.Values)
+                replica.BeginAnew();
         }
         Follow(state);
     }
 
-    /// <summary>The cluster was recovered without this host: no server of drcm may serve clients here. The data stay.
-    /// Returns at once.</summary>
+    /// <summary>Stops all servers that drcm has started, because the cluster was recovered without this host: none may
+    /// serve clients here. The data stay. Returns at once.</summary>
     public void Discard(IEnumerable<DatabaseDefinition> rows)
     {
         lock (_lock)
@@ -99,14 +101,14 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             _isDiscarded = true;
             foreach (var row in rows)
             {
-                _copies.Remove(row.Id, out var copy);
-                _ending.Add(Task.Run(() => EndAsync(row, copy)));
+                _replicas.Remove(row.Id, out var replica);
+                _ending.Add(Task.Run(() => EndAsync(row, replica)));
             }
         }
     }
 
-    /// <summary>The cluster does not have this node at that index, and gives it no more entries: its servers stop.
-    /// The data stay, and the node may be added again. Returns at once.</summary>
+    /// <summary>Stops all servers, because this node was removed from the cluster at that index and receives no more
+    /// entries. The data stay, and the node may be added again. Returns at once.</summary>
     public void Leave(LogIndex removedAt, IEnumerable<DatabaseDefinition> rows)
     {
         lock (_lock)
@@ -114,51 +116,51 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             // An earlier daemon may have left servers running.
             if (_state.Definition is null && _removedAt == LogIndex.None)
                 _ending.AddRange(rows.Select(row => Task.Run(() => EndAsync(row, null))));
-            _ending.AddRange(_copies.Values.Select(copy => copy.StopAsync()));
-            _copies.Clear();
+            _ending.AddRange(_replicas.Values.Select(replica => replica.StopAsync()));
+            _replicas.Clear();
             (_state, _removedAt) = (ClusterState.Empty, removedAt);
         }
     }
 
-    /// <param name="copy">Null: this daemon has given the server no order, but an earlier one may have.</param>
-    private async Task EndAsync(DatabaseDefinition row, LocalReplica? copy)
+    /// <param name="replica">Null: this daemon has given the server no order, but an earlier one may have.</param>
+    private async Task EndAsync(DatabaseDefinition row, LocalReplica? replica)
     {
-        if (copy is not null)
-            await copy.DisposeAsync();
+        if (replica is not null)
+            await replica.DisposeAsync();
         await Servers[row.Id.Kind].EndAsync(row);
     }
 
-    /// <summary>The server of the copy has changed: it is looked at now.</summary>
+    /// <summary>Polls the database's server now, because its state has changed.</summary>
     public void LookAgain(ResourceId database) => Of(database)?.LookAgain();
 
-    /// <returns>Null: this node has no copy.</returns>
+    /// <returns>Null: this node does not run the database.</returns>
     public LocalReplica? Of(ResourceId database)
     {
         lock (_lock)
-            return _copies.GetValueOrDefault(database);
+            return _replicas.GetValueOrDefault(database);
     }
 
-    /// <summary>The host shuts down, or has left the cluster: stops all servers in order. One that takes too long goes
-    /// on stopping by itself.</summary>
+    /// <summary>Shuts all servers down cleanly, when the host shuts down or has left the cluster. A server that exceeds
+    /// the timeout goes on stopping by itself.</summary>
     public async Task ShutDownAsync()
     {
-        LocalReplica[] copies;
+        LocalReplica[] replicas;
         lock (_lock)
-            copies = [.. _copies.Values];
+            replicas = [.. _replicas.Values];
         using var timeout = new CancellationTokenSource(ShutdownTimeout, Time);
-        await Task.WhenAll(copies.Select(c => c.ShutDownAsync(timeout.Token)))
+        await Task.WhenAll(replicas.Select(c => c.ShutDownAsync(timeout.Token)))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>The servers continue to run. The removal of a copy is repeated until it succeeds, so the wait for
-    /// it has a limit.</summary>
+    /// <summary>Ends the control loops; the servers continue to run. The wait has a timeout, because the removal of a
+    /// replica is retried until it succeeds.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] ending;
         lock (_lock)
         {
-            ending = [.. _ending, .. _copies.Values.Select(c => c.DisposeAsync().AsTask())];
-            _copies.Clear();
+            ending = [.. _ending, .. _replicas.Values.Select(c => c.DisposeAsync().AsTask())];
+            _replicas.Clear();
         }
         var ended = Task.WhenAll(ending);
         await ended.WaitAsync(ShutdownTimeout, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -184,39 +186,39 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             .DistinctBy(r => r.Id)
             .ToDictionary(r => r.Id);
         var upgraded = new Dictionary<ResourceId, Task>();
-        foreach (var (id, copy) in _copies.ToArray())
+        foreach (var (id, replica) in _replicas.ToArray())
         {
-            if (rows.TryGetValue(id, out var row) && row.Cluster == copy.Row.Cluster)
+            if (rows.TryGetValue(id, out var row) && row.Cluster == replica.Row.Cluster)
                 continue;
-            _copies.Remove(id);
+            _replicas.Remove(id);
             _ending.RemoveAll(e => e.IsCompleted);
             // Only an upgrade lets a database continue under another row.
             if (row is not null && _state.Databases.GetValueOrDefault(id.Nickname)?.Loss is not null)
-                upgraded[id] = Task.Run(() => copy.DisposeAsync().AsTask());
+                upgraded[id] = Task.Run(() => replica.DisposeAsync().AsTask());
             else
-                _ending.Add(copy.StopAsync());
+                _ending.Add(replica.StopAsync());
         }
-        foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
+        foreach (var row in rows.Values.Where(r => !_replicas.ContainsKey(r.Id)))
         {
             var moves = new MoveCommands(self, Time, Notice);
-            // The first order may be a handover.
+            // The first order may be a switchover.
             moves.Follow(SwitchoverFacts.Of(_state, row.Id, self));
-            var copy = new LocalReplica(
+            var replica = new LocalReplica(
                 self,
                 row,
                 _state.Databases.GetValueOrDefault(row.Id.Nickname),
                 Maintenance.Covers(_state, row.Id, self),
                 Servers[row.Id.Kind],
-                Tell,
+                PublishReports,
                 server => Running?.Invoke(row.Id, server),
                 moves,
                 upgraded.GetValueOrDefault(row.Id),
                 Watch,
                 Time
             );
-            copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
-            _copies.Add(row.Id, copy);
-            _ = copy.Ended.ContinueWith(
+            replica.IsStopWanted = Stops.EndsServers(_state, row.Id);
+            _replicas.Add(row.Id, replica);
+            _ = replica.Ended.ContinueWith(
                 e => _failed.TrySetException(e.Exception!.InnerExceptions),
                 CancellationToken.None,
                 TaskContinuationOptions.OnlyOnFaulted,
@@ -225,18 +227,18 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         }
     }
 
-    /// <summary>The receiver may wait for the thread that calls <see cref="Follow"/>, so it is not called under that
-    /// lock.</summary>
-    private void Tell()
+    /// <summary>Calls <see cref="Changed"/>, outside of the main lock: the receiver may wait for the thread that calls
+    /// <see cref="Follow"/>.</summary>
+    private void PublishReports()
     {
-        lock (_telling)
+        lock (_publishLock)
         {
-            LocalReplica[] copies;
+            LocalReplica[] replicas;
             lock (_lock)
-                copies = [.. _copies.Values];
+                replicas = [.. _replicas.Values];
             Changed?.Invoke(
-                [.. copies.Select(c => c.Report).OfType<ReplicaReport>()],
-                [.. copies.SelectMany(c => c.Unfit)]
+                [.. replicas.Select(c => c.Report).OfType<ReplicaReport>()],
+                [.. replicas.SelectMany(c => c.Unfit)]
             );
         }
     }

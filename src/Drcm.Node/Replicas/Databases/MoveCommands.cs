@@ -6,62 +6,66 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>Runs <c>before_move</c> and <c>after_move</c> of one database on this node, one at a time. Nothing is
-/// stored: each primary runs <c>after_move</c> once, because a daemon that has ended may have run
-/// <c>before_move</c>. Thread-safe.</summary>
+/// <summary>Runs the switchover hooks <c>before_move</c> and <c>after_move</c> of one database on this node, one at a
+/// time. They typically pause and resume a connection pooler. Nothing is stored: each primary runs <c>after_move</c>
+/// once, because an earlier daemon may have run <c>before_move</c>. Thread-safe.</summary>
 /// <param name="notice">Receives what an administrator should know.</param>
 internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string> notice) : IAsyncDisposable
 {
-    /// <summary>Paused clients wait at most this long for a primary and its address. Then they get errors.</summary>
+    /// <summary>How long <c>after_move</c> waits for a primary and its address. Then it runs anyway, and paused clients
+    /// get errors.</summary>
     public static readonly TimeSpan ReachTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The pause after a failure doubles from a second up to this.</summary>
+    /// <summary>The longest delay before a failed <c>after_move</c> is retried. The delay doubles from one
+    /// second.</summary>
     public static readonly TimeSpan RetryIntervalMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>Nothing but the next try waits for <c>after_move</c>.</summary>
-    private static readonly TimeSpan AfterTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>Timeout of one run of <c>after_move</c>. Only the next attempt waits for that run.</summary>
+    private static readonly TimeSpan AfterMoveTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly ScriptRunner Runner = new();
 
     private readonly Lock _lock = new();
     private Task _running = Task.CompletedTask;
     private CancellationTokenSource _cancel = new();
-    private SwitchoverFacts? _scene;
+    private SwitchoverFacts? _facts;
     private bool _isPrimary;
     private bool _isDisposed;
 
-    /// <summary>The <c>after_move</c> that belongs to a handover which is under way; null: none is.</summary>
+    /// <summary>The <c>after_move</c> command of the switchover that is under way; null: none is.</summary>
     private string? _undo;
 
     /// <summary>Null: <c>after_move</c> is not due.</summary>
-    private Debt? _debt;
+    private DueRun? _due;
 
-    /// <summary>For which promotion of this node which command has become due.</summary>
-    private (Promotion, string)? _served;
+    /// <summary>The promotion and the command for which <c>after_move</c> was last scheduled.</summary>
+    private (Promotion, string)? _scheduledFor;
 
     /// <summary>Why <c>after_move</c> fails, with the remedy; null: it does not.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>The node has applied another entry of the log. Returns at once.</summary>
-    public void Follow(SwitchoverFacts? scene)
+    /// <summary>Takes the facts after a new log entry, and starts <c>after_move</c> if it is due. Returns at
+    /// once.</summary>
+    public void Follow(SwitchoverFacts? facts)
     {
         lock (_lock)
         {
-            if (scene?.Last != _scene?.Last)
+            if (facts?.Last != _facts?.Last)
                 _isPrimary = false;
-            _scene = scene;
-            Step();
+            _facts = facts;
+            RunAfterMoveIfDue();
         }
     }
 
-    /// <summary>The server was looked at, as it is at least once a second. Returns at once.</summary>
-    /// <param name="isPrimary">It serves under the newest promotion.</param>
+    /// <summary>Takes the result of a poll of the server, and starts <c>after_move</c> if it is due. Called at least
+    /// once a second; returns at once.</summary>
+    /// <param name="isPrimary">The server is primary under the newest promotion.</param>
     public void See(bool isPrimary)
     {
         lock (_lock)
         {
             _isPrimary = isPrimary;
-            Step();
+            RunAfterMoveIfDue();
         }
     }
 
@@ -74,13 +78,13 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         TimeSpan limit;
         lock (_lock)
         {
-            if (_isDisposed || _scene is not { Row.BeforeMove.Length: > 0 } scene)
+            if (_isDisposed || _facts is not { Row.BeforeMove.Length: > 0 } facts)
                 return;
-            (_undo, _debt, limit) = (scene.Row.AfterMove, null, scene.Row.BeforeMoveTimeout);
-            Start(Call(scene, "before_move", scene.Row.BeforeMove, limit), result =>
+            (_undo, _due, limit) = (facts.Row.AfterMove, null, facts.Row.BeforeMoveTimeout);
+            Start(Call(facts, "before_move", facts.Row.BeforeMove, limit), result =>
             {
                 if (result is not ({ Succeeded: true } or { Killed: true, TimedOut: false }))
-                    notice($"{scene.Row.Id}: before_move has failed, and the move continues: {result.Summary}");
+                    notice($"{facts.Row.Id}: before_move has failed, and the move continues: {result.Summary}");
             });
             ran = _running;
         }
@@ -88,23 +92,24 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The handover has ended. Returns at once.</summary>
-    /// <param name="isSwitchedOver">The server stops. False: it serves on.</param>
+    /// <summary>Schedules <c>after_move</c>, because this node's part in the switchover has ended. Returns at
+    /// once.</summary>
+    /// <param name="isSwitchedOver">True: the server stops. False: it stays the primary.</param>
     public void End(bool isSwitchedOver)
     {
         lock (_lock)
         {
             if (_undo is null)
                 return;
-            _debt = new Debt(time.GetTimestamp()) { Undo = _undo, Ended = isSwitchedOver ? _scene?.Last : null };
-            if (_scene is { } scene)
-                _served = (scene.Last, scene.Row.AfterMove);
+            _due = new DueRun(time.GetTimestamp()) { Undo = _undo, Ended = isSwitchedOver ? _facts?.Last : null };
+            if (_facts is { } facts)
+                _scheduledFor = (facts.Last, facts.Row.AfterMove);
             _undo = null;
-            Step();
+            RunAfterMoveIfDue();
         }
     }
 
-    /// <summary>Kills a command that runs.</summary>
+    /// <summary>Kills the running hook, if there is one.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_lock)
@@ -118,47 +123,48 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         _cancel.Dispose();
     }
 
-    private void Step()
+    private void RunAfterMoveIfDue()
     {
-        if (_isDisposed || _undo is not null || _scene is not { } scene)
+        if (_isDisposed || _undo is not null || _facts is not { } facts)
             return;
-        var isOwn = scene.Last.Node == self;
-        if (isOwn && _isPrimary && !scene.IsMaintained && _served != (scene.Last, scene.Row.AfterMove))
+        var isOwn = facts.Last.Node == self;
+        if (isOwn && _isPrimary && !facts.IsMaintained && _scheduledFor != (facts.Last, facts.Row.AfterMove))
         {
-            _served = (scene.Last, scene.Row.AfterMove);
-            _debt = new Debt(time.GetTimestamp()) { Undo = _debt?.Undo ?? "" };
+            _scheduledFor = (facts.Last, facts.Row.AfterMove);
+            _due = new DueRun(time.GetTimestamp()) { Undo = _due?.Undo ?? "" };
         }
-        if (_debt is not { IsRunning: false } debt)
+        if (_due is not { IsRunning: false } due)
             return;
-        var command = scene.Row.AfterMove.Length > 0 ? scene.Row.AfterMove : debt.Undo;
-        var isServed = scene.IsReachable && scene.Last != debt.Ended && (_isPrimary || !isOwn);
+        var command = facts.Row.AfterMove.Length > 0 ? facts.Row.AfterMove : due.Undo;
+        var isServed = facts.IsReachable && facts.Last != due.Ended && (_isPrimary || !isOwn);
         if (command.Length == 0)
-            (_debt, Problem) = (null, null);
-        else if (time.GetElapsedTime(debt.Since) >= (debt.Pause ?? (isServed ? TimeSpan.Zero : ReachTimeout)))
+            (_due, Problem) = (null, null);
+        else if (time.GetElapsedTime(due.Since) >= (due.RetryDelay ?? (isServed ? TimeSpan.Zero : ReachTimeout)))
         {
-            var running = _debt = debt with { IsRunning = true };
-            Start(Call(scene, "after_move", command, AfterTimeout), result => Settle(running, result));
+            var running = _due = due with { IsRunning = true };
+            Start(Call(facts, "after_move", command, AfterMoveTimeout), result => RecordResult(running, result));
         }
     }
 
-    private void Settle(Debt debt, ScriptResult result)
+    private void RecordResult(DueRun due, ScriptResult result)
     {
-        string news;
+        string message;
         lock (_lock)
         {
-            if (_isDisposed || !ReferenceEquals(debt, _debt))
+            if (_isDisposed || !ReferenceEquals(due, _due))
                 return;
-            var seconds = Math.Min(2 * debt.Pause?.TotalSeconds ?? 1, RetryIntervalMax.TotalSeconds);
-            _debt = result.Succeeded ? null : new Debt(time.GetTimestamp()) { Pause = TimeSpan.FromSeconds(seconds) };
+            var seconds = Math.Min(2 * due.RetryDelay?.TotalSeconds ?? 1, RetryIntervalMax.TotalSeconds);
+            _due = result.Succeeded ? null : new DueRun(time.GetTimestamp()) { RetryDelay = TimeSpan.FromSeconds(seconds) };
             Problem = result.Succeeded ? null : $"after_move fails on {self}, and is repeated: {result.Summary}";
-            if (Problem is null || debt.Pause is not null)
+            if (Problem is null || due.RetryDelay is not null)
                 return;
-            news = $"{_scene?.Row.Id}: {Problem}";
+            message = $"{_facts?.Row.Id}: {Problem}";
         }
-        notice(news);
+        notice(message);
     }
 
-    /// <summary>Kills the command before it, so that a late pause cannot follow its own end.</summary>
+    /// <summary>Starts a hook after killing the previous one, so that a slow <c>before_move</c> cannot pause clients
+    /// that <c>after_move</c> has resumed.</summary>
     private void Start(ScriptCall call, Action<ScriptResult> ended)
     {
         _cancel.Cancel();
@@ -175,30 +181,31 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         );
     }
 
-    private ScriptCall Call(SwitchoverFacts scene, string key, string command, TimeSpan limit) =>
+    private ScriptCall Call(SwitchoverFacts facts, string key, string command, TimeSpan limit) =>
         new()
         {
             Resource = default,
             Action = ScriptAction.Start,
-            Context = new ScriptContext(self, LogIndex.None, $"{key} of {scene.Row.Id}"),
+            Context = new ScriptContext(self, LogIndex.None, $"{key} of {facts.Row.Id}"),
             Problem = ShellWords.TrySplit(command, out var words, out var problem) ? null : problem,
             Words = words,
-            Environment = [$"DRCM_RESOURCE={scene.Row.Id}", $"DRCM_ACTION={key}", $"DRCM_PRIMARY={scene.Last.Node}"],
+            Environment = [$"DRCM_RESOURCE={facts.Row.Id}", $"DRCM_ACTION={key}", $"DRCM_PRIMARY={facts.Last.Node}"],
             Timeout = limit,
             Grace = TimeSpan.Zero,
         };
 
     /// <summary>A run of <c>after_move</c> that is due.</summary>
-    private sealed record Debt(long Since)
+    private sealed record DueRun(long Since)
     {
-        /// <summary>The command if cm.cfg has lost it since <c>before_move</c>.</summary>
+        /// <summary>The command to run if <c>after_move</c> was removed from cm.cfg after <c>before_move</c>
+        /// ran.</summary>
         public string Undo { get; init; } = "";
 
         /// <summary>A promotion whose server has stopped, although the log may not say so yet.</summary>
         public Promotion? Ended { get; init; }
 
         /// <summary>Time until the next try; null: none has failed.</summary>
-        public TimeSpan? Pause { get; init; }
+        public TimeSpan? RetryDelay { get; init; }
 
         public bool IsRunning { get; init; }
     }

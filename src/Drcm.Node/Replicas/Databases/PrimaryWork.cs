@@ -5,51 +5,53 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>The role of the primary as a resource. The log promotes and ends a primary (docs/internals/postgres.md);
-/// the resource only follows, so that its group is where the primary is.</summary>
-/// <param name="copies">Null: this program drives no databases.</param>
-internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? copies) : ResourceWork(row)
+/// <summary>The primary role of a database as a cluster resource. The cluster log promotes and ends a primary
+/// (docs/internals/postgres.md); the resource only mirrors that, so that its group runs where the primary is.</summary>
+/// <param name="replicas">Null: this program drives no databases.</param>
+internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replicas) : ResourceWork(row)
 {
-    /// <summary>The part of <c>stop_timeout</c> for the server. The rest is for the answer.</summary>
+    /// <summary>The fraction of <c>stop_timeout</c> spent waiting for the server. The rest is for reporting the
+    /// result.</summary>
     private const double StopShare = 0.8;
 
     public override ProbeResult Probe() =>
-        copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
+        replicas?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
             ? new ProbeResult(ProbeState.Active, "")
             : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
 
     public override async Task<ProbeResult> ProbeAsync()
     {
-        if (copies?.Of(row.Id) is { Report: null } copy)
-            await copy.NextLook;
+        if (replicas?.Of(row.Id) is { Report: null } replica)
+            await replica.NextLook;
         return Probe();
     }
 
-    /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary
-    /// acknowledges nothing that the next one lacks.</summary>
+    /// <summary>Starts or stops the resource. A start waits for the promotion. A stop waits for the server only if an
+    /// operator stops the database. That is safe: an old primary acknowledges no commit that the next one
+    /// lacks.</summary>
     public override async Task<WorkStep> ActAsync(
         ScriptAction action,
         LogIndex token,
         CancellationToken cancellationToken
     )
     {
-        if (copies?.Of(row.Id) is not { } copy)
+        if (replicas?.Of(row.Id) is not { } replica)
             return action == ScriptAction.Stop ? WorkStep.Done : new WorkStep($"this node has no copy of {row.Id}");
-        copy.HasRole = action == ScriptAction.Start;
+        replica.HasRole = action == ScriptAction.Start;
         if (action == ScriptAction.Stop)
-            await AwaitEndAsync(copy, cancellationToken);
-        // Otherwise a start right after a repair would count the old problem as a new failure.
-        var (began, grace) = (copy.Time.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero);
-        while (copy is { HasRole: true, IsPrimary: false })
+            await AwaitServerStopAsync(replica, cancellationToken);
+        // Without a grace period, a start right after a repair would count the old problem as a new failure.
+        var (began, grace) = (replica.Time.GetTimestamp(), replica.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero);
+        while (replica is { HasRole: true, IsPrimary: false })
         {
-            if (copy.Problem is { } problem && copy.Time.GetElapsedTime(began) >= grace)
+            if (replica.Problem is { } problem && replica.Time.GetElapsedTime(began) >= grace)
                 return new WorkStep(problem);
-            // Otherwise the group would follow the primary only after the time limit of this start.
-            if (copy.IsPassedOver)
+            // Fail early, or the group would follow the primary only after this start has timed out.
+            if (replica.IsPassedOver)
                 return new WorkStep($"another node has become the primary of {row.Id}");
             try
             {
-                await copy.NextLook.WaitAsync(cancellationToken);
+                await replica.NextLook.WaitAsync(cancellationToken);
             }
             catch (OperationCanceledException)
             {
@@ -59,11 +61,12 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? copies)
         return WorkStep.Done;
     }
 
-    /// <summary>A long last checkpoint is no failed stop. The server goes on stopping by itself.</summary>
-    private async Task AwaitEndAsync(LocalReplica copy, CancellationToken cancellationToken)
+    /// <summary>Waits for the primary to stop. A timeout is no failure: the shutdown checkpoint may be long, and the
+    /// server goes on stopping by itself.</summary>
+    private async Task AwaitServerStopAsync(LocalReplica replica, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(row.StopTimeout.Time * StopShare, copy.Time);
+        using var timeout = new CancellationTokenSource(row.StopTimeout.Time * StopShare, replica.Time);
         using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-        await copy.UntilPrimaryStoppedAsync(timeLimit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await replica.UntilPrimaryStoppedAsync(timeLimit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -6,20 +6,22 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>What <see cref="MoveCommands"/> need to know of the log.</summary>
-/// <param name="Row">As it is configured now.</param>
+/// <summary>The part of the cluster state from which <see cref="MoveCommands"/> decides when to run a database's
+/// switchover hooks.</summary>
+/// <param name="Row">The database's current configuration.</param>
 /// <param name="Last">The newest promotion.</param>
 /// <param name="IsReachable">The database and the addresses of its group have started on the promoted node.</param>
 internal sealed record SwitchoverFacts(DatabaseDefinition Row, Promotion Last, bool IsReachable, bool IsMaintained)
 {
-    /// <returns>Null: the database has not begun, or is no longer configured.</returns>
+    /// <returns>Null: the database is not initialised, or is no longer configured.</returns>
     public static SwitchoverFacts? Of(ClusterState state, ResourceId id, NodeId self)
     {
         if (state.Definition is null || !state.Databases.TryGetValue(id.Nickname, out var database))
             return null;
         if (Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Id.Resource == id) is not { } own)
             return null;
-        // Other members may need the pooler to start.
+        // Wait only for the database and its addresses: other members of the group may need the connection pooler,
+        // which after_move resumes, in order to start.
         var needed = own.Unit.Members.Where(m => m.Id == own.Id || m.Id.Resource.Kind == ResourceKind.Ip);
         var isReachable =
             !database.AwaitsPrimary

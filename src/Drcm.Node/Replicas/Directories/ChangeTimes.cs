@@ -6,18 +6,18 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The times at which the files of a tree have last changed (ctime). Names are read as bytes, because .NET
-/// cannot open a file whose name is not UTF-8.</summary>
+/// <summary>Reads the change times (ctime) of the files in a tree, to detect local changes since the last push. Names
+/// are read as bytes, because .NET cannot open a file whose name is not UTF-8.</summary>
 internal static unsafe class ChangeTimes
 {
-    /// <summary>Time for reading a tree: half of the time in which the other node expects its answer.</summary>
-    private static readonly TimeSpan WalkMax = TimeSpan.FromSeconds(5);
+    /// <summary>Timeout for reading a tree: half of the time that the pushing node waits for an answer.</summary>
+    private static readonly TimeSpan WalkTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether nothing in the tree has changed after a time. False also if that cannot be shown in time.
     /// </summary>
     public static bool IsQuietSince(string directory, long ticks)
     {
-        var end = MonotonicClock.Now + WalkMax;
+        var end = MonotonicClock.Now + WalkTimeout;
         Stack<byte[]> paths = new([Encoding.UTF8.GetBytes(FileFacts.RealPath(directory) + '\0')]);
         while (paths.TryPop(out var path))
         {
@@ -66,8 +66,8 @@ internal static unsafe class ChangeTimes
     {
         // getdents64(2)
         const int bytes = 16 * 1024,
-            lengthPlace = 16,
-            namePlace = 19;
+            lengthOffset = 16,
+            nameOffset = 19;
         int opened,
             count;
         // A pipe that has just taken the place of the directory must not block.
@@ -78,9 +78,9 @@ internal static unsafe class ChangeTimes
         var buffer = stackalloc byte[bytes];
         while ((count = RawPosix.ReadDirectory(opened, buffer, bytes)) > 0)
         {
-            for (var at = 0; at < count; at += Unsafe.ReadUnaligned<ushort>(buffer + at + lengthPlace))
+            for (var at = 0; at < count; at += Unsafe.ReadUnaligned<ushort>(buffer + at + lengthOffset))
             {
-                var name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(buffer + at + namePlace);
+                var name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(buffer + at + nameOffset);
                 if (!name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8))
                     paths.Push([.. directory.AsSpan(..^1), (byte)'/', .. name, 0]);
             }

@@ -5,20 +5,22 @@ using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Which owners' changes the copies of this node contain: one small file for each copy in
+/// <summary>Stores the lineage of each replicated directory or list on this node: which owners' changes the local copy
+/// contains. A push compares lineages, so that stale data do not overwrite newer data. Each lineage is a small file in
 /// <c>spool_dir/copies</c>, flushed before it counts. Thread-safe.</summary>
 internal sealed class CopyHistory(string spoolDir)
 {
     public const string DirectoryName = "copies";
 
-    /// <summary>Prefix of the lists of the scripts; the files of rows have another one.</summary>
+    /// <summary>File name prefix for the lists of the <c>file_system_sync</c> scripts; rows of cm.cfg have another
+    /// one.</summary>
     private const string ListPrefix = "list-";
 
     private readonly string _directory = Path.Combine(spoolDir, DirectoryName);
     private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
-    /// <summary>Which pushes each directory of these copies has had.</summary>
+    /// <summary>The records of the pushes that each directory has had.</summary>
     public CopyRecords Records
     {
         get

@@ -7,20 +7,22 @@ using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The directory of a row, or one directory of a list.</summary>
-/// <param name="Rules">Whatever decides which files a push replaces.</param>
+/// <summary>Identifies one replicated directory: that of a row of <c>[CM_REPLICATION]</c>, or one in a list of the
+/// <c>file_system_sync</c> scripts.</summary>
+/// <param name="Rules">The options that decide which files a push replaces.</param>
 internal sealed record CopyPlace(CopyName Name, string Directory, string Rules = "")
 {
     public static CopyPlace Of(ReplicationDefinition row) =>
         new(new CopyName(row.Name, IsList: false), row.Directory, $"{row.Mode} {row.Exclude}");
 }
 
-/// <summary>Stores the <see cref="CopyRecord"/> of each directory beside the lineages, flushed before it counts.
-/// All members throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> if the spool or the
-/// directory fails. Thread-safe.</summary>
+/// <summary>Stores the <see cref="CopyRecord"/> of each replicated directory: the versions that it has pushed or
+/// received. They decide whether a push has to set replaced files aside. Each record is a file beside those of
+/// <see cref="CopyHistory"/>, flushed before it counts. All members throw <see cref="IOException"/> or
+/// <see cref="UnauthorizedAccessException"/> if the spool or the directory fails. Thread-safe.</summary>
 internal sealed class CopyRecords(string folder, Action<string, string> store)
 {
-    /// <summary>Directories of one list. Each has a file in the spool.</summary>
+    /// <summary>The most directories that one list may have. Each needs a file in the spool.</summary>
     private const int DirectoriesMax = 10_000;
 
     private const int NameBytes = 8;
@@ -35,7 +37,7 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
 
     public DirectoryFacts FactsOf(CopyPlace place) => DirectoryLook.FactsOf(place.Directory, place.Rules, BootId);
 
-    /// <returns>Null: there is none.</returns>
+    /// <returns>Null: the directory has no record.</returns>
     public CopyRecord? Of(CopyPlace place) =>
         Path.Combine(folder, KeyOf(place)) is var path && File.Exists(path) ? Read(path).Record : null;
 
@@ -52,7 +54,7 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
             store(MarkOf(name), "");
     }
 
-    /// <summary>A push that leaves no records makes the former ones untrue.</summary>
+    /// <summary>Deletes the records of a row or list. A push that leaves no records would make them untrue.</summary>
     public void Forget(CopyName name)
     {
         lock (_lock)
@@ -118,7 +120,7 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         }
     }
 
-    /// <summary>A name that nothing has had before.</summary>
+    /// <summary>Returns a random, unique name.</summary>
     public static string NewName() => RandomNumberGenerator.GetHexString(2 * NameBytes, lowercase: true);
 
     private static (string Directory, CopyRecord Record) Read(string path) =>

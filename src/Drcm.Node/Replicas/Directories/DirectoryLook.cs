@@ -6,10 +6,12 @@ using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Asks the kernel about a replicated directory.</summary>
+/// <summary>Inspects a replicated directory: its identity, its mounts, whether it is empty, and what its file system
+/// supports. Also flushes that file system.</summary>
 internal static partial class DirectoryLook
 {
-    /// <param name="rules">Whatever decides which files a push replaces.</param>
+    /// <summary>Reads the facts that later show whether the directory was replaced or mounted again.</summary>
+    /// <param name="rules">The options that decide which files a push replaces.</param>
     /// <exception cref="IOException">The directory is missing.</exception>
     /// <exception cref="UnauthorizedAccessException">The directory cannot be read.</exception>
     public static DirectoryFacts FactsOf(string directory, string rules, string bootId)
@@ -34,7 +36,8 @@ internal static partial class DirectoryLook
     /// <summary>The rules from which a <see cref="DirectoryFacts.Place"/> was made.</summary>
     public static string RulesOf(string place) => Uri.UnescapeDataString(place.Split(' ')[^1]);
 
-    /// <summary>A new file system, which has only an empty <c>lost+found</c>, is empty too.</summary>
+    /// <summary>Whether the directory has no entries, apart from the empty <c>lost+found</c> of a new file
+    /// system.</summary>
     public static bool IsEmpty(string directory) =>
         Directory
             .EnumerateFileSystemEntries(directory)
@@ -44,7 +47,8 @@ internal static partial class DirectoryLook
                 && !Directory.EnumerateFileSystemEntries(entry).Any()
             );
 
-    /// <summary>Whether some file cannot be renamed from the directory to a place beside it.</summary>
+    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be set aside by a
+    /// rename.</summary>
     public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;
 
     private static bool IsMountPoint(string directory)
@@ -54,7 +58,7 @@ internal static partial class DirectoryLook
             || FileFacts.Of(real)?.Device != FileFacts.Of($"{real}/..")?.Device;
     }
 
-    /// <summary>What the file system of the directory can store.</summary>
+    /// <summary>Whether the directory's file system can store ACLs and extended attributes.</summary>
     public static FileExtras ExtrasOf(string directory)
     {
         return Has("system.posix_acl_access", FileExtras.Acls) | Has("user.drcm", FileExtras.Attributes);

@@ -3,7 +3,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The one push of a pair's lists before an orderly move. All resources that move wait for it.</summary>
+/// <summary>The final push of the <c>file_system_sync</c> lists of a pair of nodes before a planned move. It runs once,
+/// and all resources that move wait for it.</summary>
 /// <param name="token">Token under which this node has owned the resources.</param>
 internal sealed class LastPush(LogIndex token)
 {

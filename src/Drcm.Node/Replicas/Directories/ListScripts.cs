@@ -6,8 +6,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Runs the script of a list as cron does, as the user whose crontab contains it. The script belongs to a
-/// resource that moves, and ends with that resource (O17).</summary>
+/// <summary>Runs <c>file_system_sync/sync_LIST.sh</c> for the last push before a planned move. As with cron, the script
+/// runs as the user whose crontab contains it. Its processes belong to a resource that moves, and end with that
+/// resource (O17).</summary>
 internal sealed class ListScripts(
     NodeId self,
     string configurationDirectory,
@@ -16,7 +17,7 @@ internal sealed class ListScripts(
     ResourceLogs logs
 )
 {
-    /// <returns>Null: nothing has to be pushed, because the list has no script of its own.</returns>
+    /// <returns>Null: nothing was run, because the list has no script of its own or the user has no account.</returns>
     public async Task<ScriptResult?> RunAsync(
         string list,
         uint user,

@@ -2,7 +2,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The newest request of a script for its list.</summary>
+/// <summary>The nodes and the user from the newest <c>drcm sync begin</c> for a list of directories. The daemon needs
+/// them to run the list's script before a planned move.</summary>
 /// <param name="User">User that ran the script.</param>
 internal sealed record ListUse(NodePair Pair, uint User);
 

@@ -4,17 +4,17 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Lock files by which all pushes can be found and ended. Each push keeps one open on both nodes, from its
-/// first process to its last, and holds flock(1) on it so that only one push runs at a time. A gate is opened for one
-/// token. When the gate is closed, processes that still have its file open are killed, and later processes do not find
-/// the file.</summary>
+/// <summary>Fences pushes of replicated directories with lock files ("gates"). Each push keeps one open on both nodes,
+/// from its first process to its last, and holds flock(1) on it so that only one push runs at a time. A gate is opened
+/// for one ownership token. When the gate is closed, processes that still have its file open are killed, and later
+/// processes do not find the file.</summary>
 internal sealed class PushGates(string runDir, string clusterGroup)
 {
     /// <summary>Time that rsync has to store what has arrived. After it, rsync is killed.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A process that still exists after this time is stuck in the kernel.</summary>
-    private static readonly TimeSpan DeathLimit = TimeSpan.FromSeconds(2);
+    /// <summary>How long closing a gate waits for processes to exit. One that remains is stuck in the kernel.</summary>
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
@@ -40,13 +40,13 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         foreach (var step in new[] { _directory, Path.Combine(_directory, gate), directory })
         {
             if (!Directory.Exists(step))
-                Mark(Directory.CreateDirectory(step).FullName, Passable);
+                SetPermissions(Directory.CreateDirectory(step).FullName, Passable);
         }
         var path = Path.Combine(directory, "lock");
         if (File.Exists(path))
             return path;
         using (File.Create(path))
-            Mark(path, Shared);
+            SetPermissions(path, Shared);
         return path;
     }
 
@@ -80,7 +80,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
                 signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill
             )
             {
-                if (MonotonicClock.Now - since > DeathLimit)
+                if (MonotonicClock.Now - since > KillTimeout)
                     return false;
                 await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
             }
@@ -115,7 +115,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
             if (
                 !int.TryParse(Path.GetFileName(process), out var pid)
                 || pid == Environment.ProcessId
-                || !Has(process, name)
+                || !HasOpen(process, name)
             )
                 continue;
             found = true;
@@ -126,7 +126,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     /// <summary>Whether a process has the lock file open. The kernel also shows names of deleted files, and each name
     /// contains a token that is never reused.</summary>
-    private static bool Has(string process, string name) =>
+    private static bool HasOpen(string process, string name) =>
         BestEffort.Read(
             () =>
                 Directory
@@ -135,7 +135,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
             false
         );
 
-    private void Mark(string path, UnixFileMode mode)
+    private void SetPermissions(string path, UnixFileMode mode)
     {
         if (_group is { } group)
             PeerCredentials.GiveTo(path, group);

@@ -2,7 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Messages between the two nodes before and after a push, over the TLS connections of the log.</summary>
+/// <summary>The request that a pushing node sends to the receiver before and after a push of a replicated directory,
+/// over the TLS connections of the cluster log.</summary>
 /// <param name="Name">Name of the row or list.</param>
 /// <param name="Token">Token under which the asking node writes.</param>
 /// <param name="Lineage">Lineage of the asking node's copy.</param>
@@ -11,7 +12,7 @@ namespace Drcm.Node.Replicas.Directories;
 /// <param name="IsOverwriting">An operator has given up changes that only the other node has.</param>
 /// <param name="SetsAside">The asking side can keep what it replaces. False before feature level 5.</param>
 /// <param name="Directory">The directory whose push begins or ends; empty: nothing will be changed yet.</param>
-/// <param name="Rules">Whatever decides which files the push replaces.</param>
+/// <param name="Rules">The options that decide which files the push replaces.</param>
 /// <param name="Versions">What the source descends from; the last one is its present version.</param>
 /// <param name="User">Account of the receiving rsync.</param>
 /// <param name="IsDirectoryDone">The push of the directory is complete. A list may have further ones.</param>
@@ -33,10 +34,11 @@ internal sealed record PeerQuestion(
     bool IsNewList = false
 );
 
+/// <summary>The receiver's answer to a <see cref="PeerQuestion"/>.</summary>
 /// <param name="WhyNot">The reason for a refusal, one sentence; empty: the push may begin, or its end was
 /// recorded.</param>
 /// <param name="Lock">Lock file that the receiving rsync has to hold.</param>
-/// <param name="IsJudged">The node has decided whether files are set aside. False before feature level 5.</param>
+/// <param name="IsJudged">The receiver has decided whether files are set aside. False before feature level 5.</param>
 /// <param name="Aside">Folder that keeps what the push replaces; empty: nothing has to be kept, or was.</param>
 /// <param name="Room">Bytes that fit into that folder; null: the push need not measure what it keeps.</param>
 internal sealed record PeerAnswer(

@@ -2,7 +2,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The right to one push, which can end before the push does.</summary>
+/// <summary>The permission for one running push of a replicated directory. <see cref="Replicator"/> ends it when the
+/// node loses its lease or the resource, which cancels the push.</summary>
 internal sealed class PushLease(string row, LogIndex token, CancellationToken cancellationToken) : IDisposable
 {
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(
@@ -15,7 +16,7 @@ internal sealed class PushLease(string row, LogIndex token, CancellationToken ca
 
     public LogIndex Token => token;
 
-    /// <summary>Cancelled: rsync is killed.</summary>
+    /// <summary>Cancelled when the permission ends, which kills rsync.</summary>
     public CancellationToken Ended => _ended.Token;
 
     public void End()

@@ -12,7 +12,7 @@ internal sealed class PushResults
     private readonly ConcurrentDictionary<
         (string Name, NodeId To),
         (LogIndex Token, LogIndex Epoch, string Text)
-    > _told = new();
+    > _reported = new();
     private readonly ConcurrentDictionary<(string Name, PushOutcome Outcome), long> _counts = new();
     private readonly ConcurrentDictionary<(string Name, NodeId To), TimeSpan> _completeAt = new();
 
@@ -27,9 +27,11 @@ internal sealed class PushResults
     public IEnumerable<(string Name, NodeId To, TimeSpan At)> Complete() =>
         _completeAt.Select(c => (c.Key.Name, c.Key.To, c.Value));
 
-    /// <summary>The event could not be recorded, so the next result is reported again.</summary>
-    public void Untell(string name, NodeId to) => _told.TryRemove((name, to), out _);
+    /// <summary>Forgets that a result was reported, because the log did not record it. The next result is then reported
+    /// again.</summary>
+    public void Untell(string name, NodeId to) => _reported.TryRemove((name, to), out _);
 
+    /// <summary>Records the result of a push.</summary>
     /// <param name="epoch">Epoch of the receiving node.</param>
     /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or
     /// since the other node came up; a failure with a new reason; a new warning; and the last one of a
@@ -44,8 +46,8 @@ internal sealed class PushResults
         var text = result.Outcome == PushOutcome.Complete ? result.Warning : result.Detail;
         if (result.Outcome == PushOutcome.Complete)
             _completeAt[key] = result.EndedAt;
-        var isNews = options.IsHandover || !_told.TryGetValue(key, out var told) || told != (result.Token, epoch, text);
-        _told[key] = (result.Token, epoch, text);
+        var isNews = options.IsHandover || !_reported.TryGetValue(key, out var reported) || reported != (result.Token, epoch, text);
+        _reported[key] = (result.Token, epoch, text);
         return isNews;
     }
 }

@@ -6,9 +6,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Pushes one row to one node: asks that node for permission, runs rsync, and reports the end to that node.
-/// The rsync belongs to the resource that the row follows: the stop of that resource, the end of the lease and the
-/// guard end it (O17).</summary>
+/// <summary>Pushes the directory of one row of <c>[CM_REPLICATION]</c> to one node: asks that node for permission, runs
+/// rsync, and reports the completion to that node. The rsync process belongs to the resource that the row follows: the
+/// stop of that resource, the end of the lease and the guard all kill it (O17).</summary>
 internal sealed class Pusher(
     NodeId self,
     CopyHistory copies,
@@ -88,26 +88,26 @@ internal sealed class Pusher(
                 User = row.User,
             };
         }
-        var leave = await (
+        var permission = await (
             options.IsDryRun
                 ? receiver.AskAsync(to.Id, question, cancellationToken)
                 : receiver.AskToBeginAsync(to.Id, question, cancellationToken)
         );
-        if (leave.WhyNot.Length > 0)
-            return new(PushOutcome.Refused, leave.WhyNot);
+        if (permission.WhyNot.Length > 0)
+            return new(PushOutcome.Refused, permission.WhyNot);
         var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
-        var transfer = new Transfer(row, to, leave, limit, (words, left) =>
+        var transfer = new Transfer(row, to, permission, limit, (words, left) =>
             RsyncAsync(row, to, token, words, left, cancellationToken)
         );
         var ending = await transfer.RunAsync(options.IsDryRun);
         if (options.IsDryRun || ending.Outcome != PushOutcome.Complete)
             return ending;
         var done = question with { IsDone = true, IsDirectoryDone = true };
-        var noted = await receiver.AskAsync(to.Id, done, cancellationToken);
-        if (noted.WhyNot.Length > 0)
-            return new(PushOutcome.Failed, $"the files were copied, but {to.Id} could not record it: {noted.WhyNot}");
+        var recorded = await receiver.AskAsync(to.Id, done, cancellationToken);
+        if (recorded.WhyNot.Length > 0)
+            return new(PushOutcome.Failed, $"the files were copied, but {to.Id} could not record it: {recorded.WhyNot}");
         BestEffort.Do(() => copies.Records.Change(place, record => record.Pushed()));
-        var aside = noted.IsJudged ? noted.Aside : Path.GetDirectoryName(leave.Aside);
+        var aside = recorded.IsJudged ? recorded.Aside : Path.GetDirectoryName(permission.Aside);
         return string.IsNullOrEmpty(aside)
             ? ending
             : ending with

@@ -6,12 +6,14 @@ using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Applies <see cref="AsideRule"/> to the pushes that this node receives, and provides the folders into which
-/// rsync moves what it replaces. All members throw <see cref="IOException"/> or
-/// <see cref="UnauthorizedAccessException"/> if a disk fails; the push is refused then.</summary>
+/// <summary>Protects local changes from incoming pushes. Decides with <see cref="AsideRule"/> whether a push has to
+/// keep the files that it replaces, and provides the folder into which rsync moves them. All members throw
+/// <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> if a disk fails; the push is refused
+/// then.</summary>
 internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety safety)
 {
-    /// <summary>Stays free on the file system that keeps the files. It often has the spool and the logs.</summary>
+    /// <summary>Space that stays free on the file system with the kept files, which often has the spool and the logs
+    /// too.</summary>
     private const long ReserveBytes = 64 << 20;
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -81,8 +83,9 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         return hasKept ? folder : "";
     }
 
-    /// <summary>Lets a node push that cannot set files aside, unless this copy is known to have more.</summary>
-    /// <returns>Why it may not; null: it may.</returns>
+    /// <summary>Checks a push from a node that cannot set files aside. Refuses it if this copy is known to have unsent
+    /// changes, unless an operator overwrites them. Allowing the push deletes the copy's records.</summary>
+    /// <returns>Why the push is refused; null: it is allowed.</returns>
     public string? WhyNotWithoutKeeping(CopyName name, NodeId from, bool isOverwriting)
     {
         var lineage = copies.Of(name);
@@ -111,8 +114,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             _ => $"{self} had no record of this copy",
         };
 
-    /// <summary>Only the receiving account may enter it, because the files lose the protection of the directory.
-    /// </summary>
+    /// <summary>Creates the folder for replaced files. Only the receiving account may enter it, because the files lose
+    /// the protection of their original directory.</summary>
     private static string MakeFolder(string folder, string user)
     {
         if (!Accounts.TryFindUser(user, out var account))

@@ -29,7 +29,7 @@ internal sealed partial class Replicator
         {
             return command switch
             {
-                ControlProtocol.SyncStatus => [.. Status(await _look())],
+                ControlProtocol.SyncStatus => [.. Status(await _readState())],
                 ControlProtocol.SyncRun => await RunNowAsync(request, cancellationToken),
                 ControlProtocol.SyncBegin => await BeginListAsync(request, user, cancellationToken),
                 _ => await EndListAsync(request, cancellationToken),
@@ -87,7 +87,7 @@ internal sealed partial class Replicator
         CancellationToken cancellationToken
     )
     {
-        var state = await _look();
+        var state = await _readState();
         var rows = (state.Definition?.Replications ?? []).Select(r => r.Name).ToList();
         if (state.Definition?.Replications.FirstOrDefault(r => r.Name == request.Name) is not { } row)
         {

@@ -12,20 +12,21 @@ namespace Drcm.Node.Replicas.Directories;
 /// stay on this node, and the other node could not push over them.</content>
 internal sealed partial class Replicator
 {
-    /// <summary>The service is stopped during this time. As long as the default <c>handover</c> of a row.</summary>
-    private static readonly TimeSpan LastPushMax = TimeSpan.FromSeconds(60);
+    /// <summary>Timeout of the last push, during which the service is down. Equals the default <c>handover</c> of a
+    /// row.</summary>
+    private static readonly TimeSpan LastPushTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Time for all resources that move to stop. A stop may first wait five seconds for later kinds. A
     /// resource that takes longer is pushed while it stops.</summary>
-    private static readonly TimeSpan StopsMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StopsTimeout = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan StopsLookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan StopsPollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lastPushesLock = new();
     private readonly Dictionary<NodePair, LastPush> _lastPushes = [];
 
-    /// <summary>A failed push delays nothing: if pushes of the next owner would lose changes, they are
-    /// refused.</summary>
+    /// <summary>Waits for the last push of the lists that follow a stopped resource. A failed push does not hold up the
+    /// move: if pushes of the next owner would lose changes, they are refused.</summary>
     private async Task HandOverListsAsync(ClusterState state, ResourceId stopped, CancellationToken cancellationToken)
     {
         foreach (var pair in _lists.Values.Select(l => l.Pair).Distinct())
@@ -69,8 +70,8 @@ internal sealed partial class Replicator
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            while (MonotonicClock.Now - began < StopsMax && !Moving(await _look(), pair).All(last.Stopped.ContainsKey))
-                await Task.Delay(StopsLookInterval, TimeProvider.System, ended);
+            while (MonotonicClock.Now - began < StopsTimeout && !Moving(await _readState(), pair).All(last.Stopped.ContainsKey))
+                await Task.Delay(StopsPollInterval, TimeProvider.System, ended);
             await Task.WhenAll(
                 _lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended))
             );
@@ -79,7 +80,7 @@ internal sealed partial class Replicator
         async Task PushListAsync(string list, uint user, CancellationToken ended)
         {
             NoteStopped(new CopyName(list, IsList: true), last.Token);
-            if (await _scripts!.RunAsync(list, user, follows, last.Token, LastPushMax, ended) is not { } result)
+            if (await _scripts!.RunAsync(list, user, follows, last.Token, LastPushTimeout, ended) is not { } result)
                 return;
             if (result.Succeeded)
                 LogPushed($"list {list}", to, StatusReport.Word(PushOutcome.Complete), "last push before the move");
@@ -88,7 +89,8 @@ internal sealed partial class Replicator
         }
     }
 
-    /// <summary>Without these records, the next push to this node sets files aside.</summary>
+    /// <summary>Records a clean stop for each directory of the list. Without these records, the next push to this node
+    /// sets files aside.</summary>
     private void NoteStopped(CopyName list, LogIndex token)
     {
         foreach (var (directory, record) in BestEffort.Read(() => _copies.Records.All(list).ToList(), []))

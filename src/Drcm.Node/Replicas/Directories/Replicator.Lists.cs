@@ -20,7 +20,7 @@ internal sealed partial class Replicator
 
     /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other
     /// lists.</summary>
-    private async Task LookAtListsAsync(ClusterState state, CancellationToken cancellationToken)
+    private async Task CheckListsAsync(ClusterState state, CancellationToken cancellationToken)
     {
         foreach (var (list, use) in _lists)
         {
@@ -30,7 +30,7 @@ internal sealed partial class Replicator
             {
                 if (side.Node == _self)
                 {
-                    if (TryNote(name, side.Token))
+                    if (TryRecordOwnership(name, side.Token))
                         await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
                     await _gates.CloseAsync(
                         PushGates.Pushing(name),
@@ -56,7 +56,7 @@ internal sealed partial class Replicator
         CancellationToken cancellationToken
     )
     {
-        var state = await _look();
+        var state = await _readState();
         if (Pair(state, request, out var primary, out var backup) is { } refusal)
             return [refusal];
         var name = new CopyName(request.Name, IsList: true);
@@ -82,13 +82,13 @@ internal sealed partial class Replicator
             var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), side.Token);
             question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
-        var leave = await (
+        var permission = await (
             request.Directory.Length == 0
                 ? _receiver!.AskAsync(other, question, cancellationToken)
                 : _receiver!.AskToBeginAsync(other, question, cancellationToken)
         );
-        if (leave.WhyNot.Length > 0)
-            return [Grant(leave.WhyNot)];
+        if (permission.WhyNot.Length > 0)
+            return [Grant(permission.WhyNot)];
         var gate = PushGates.Pushing(name);
         await _gates.CloseAsync(gate, side.Token.Value, cancellationToken);
         var ownLock = _gates.Open(gate, side.Token.Value);
@@ -98,10 +98,10 @@ internal sealed partial class Replicator
             true,
             "",
             side.Token.Value,
-            leave.Lock,
+            permission.Lock,
             ownLock,
-            leave.Aside,
-            leave.Room
+            permission.Aside,
+            permission.Room
         );
         return [new ControlAnswer(Grant: grant)];
 
@@ -119,7 +119,7 @@ internal sealed partial class Replicator
         CancellationToken cancellationToken
     )
     {
-        var state = await _look();
+        var state = await _readState();
         if (Pair(state, request, out var primary, out var backup) is { } refusal)
             return [refusal];
         var side = ActiveSide.OfPair(state, primary, backup);
@@ -133,14 +133,14 @@ internal sealed partial class Replicator
             IsDone = !isDirectory,
             IsDirectoryDone = isDirectory,
         };
-        var noted = await _receiver!.AskAsync(_self == primary ? backup : primary, question, cancellationToken);
-        if (noted.WhyNot.Length > 0)
-            return [Refused(noted.WhyNot)];
+        var recorded = await _receiver!.AskAsync(_self == primary ? backup : primary, question, cancellationToken);
+        if (recorded.WhyNot.Length > 0)
+            return [Refused(recorded.WhyNot)];
         var place = new CopyPlace(new CopyName(request.Name, IsList: true), request.Directory);
         if (isDirectory)
             BestEffort.Do(() => _copies.Records.Change(place, record => record.Pushed()));
         var own = _self == primary ? "primary" : "backup";
-        return [new ControlAnswer(Grant: new SyncGrant(own, own, true, "", side.Token.Value, Aside: noted.Aside))];
+        return [new ControlAnswer(Grant: new SyncGrant(own, own, true, "", side.Token.Value, Aside: recorded.Aside))];
 
         static ControlAnswer Refused(string why) =>
             ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);

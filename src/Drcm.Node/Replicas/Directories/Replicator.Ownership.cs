@@ -9,14 +9,14 @@ namespace Drcm.Node.Replicas.Directories;
 /// <content>What happens before the followed resource starts here, and when it stops in an orderly way.</content>
 internal sealed partial class Replicator
 {
-    /// <summary>If this returns an empty string, no push to this node is running any more, and the disk has the new
-    /// owner of the copy.</summary>
+    /// <summary>Prepares the start of a resource: ends all incoming pushes of its directories, and records on disk that
+    /// this node now writes to them.</summary>
     /// <returns>Why the resource may not start; null: it may.</returns>
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         if (!_followed.Contains(request.Resource.Id))
             return null;
-        var state = await _look();
+        var state = await _readState();
         foreach (var row in Rows(state, request))
         {
             var name = new CopyName(row.Name, IsList: false);
@@ -39,14 +39,15 @@ internal sealed partial class Replicator
         return null;
     }
 
-    /// <summary>Pushes once more while the lease lasts. A failed push delays nothing: if pushes of the next owner would
-    /// lose changes, they are refused.</summary>
+    /// <summary>Pushes a stopped resource's directories once more before a planned move, while the lease lasts. A
+    /// failed push does not hold up the move: if pushes of the next owner would lose changes, they are
+    /// refused.</summary>
     public async Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         // A stop with a limit is a release: there is no time for a push, and the right to push ends soon.
         if (request.Limit is not null || (_lists.IsEmpty && !_followed.Contains(request.Resource.Id)))
             return;
-        var state = await _look();
+        var state = await _readState();
         foreach (var row in Rows(state, request).Where(r => r.Handover > TimeSpan.Zero))
         {
             var side = ActiveSide.OfResource(state, row.Follows);

@@ -12,9 +12,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Pushes replicated directories while this node owns the resources that they follow: on their schedule, at a
-/// handover, and when an operator asks. Only one push of a row runs at a time. Each push ends with the lease, to the
-/// millisecond, and with the ownership. Thread-safe.</summary>
+/// <summary>Replicates the directories of <c>[CM_REPLICATION]</c> with rsync. Each row follows a resource, whose owner
+/// pushes the directory to the other nodes: on a schedule, before a planned move, and when an operator asks. Only one
+/// push of a row runs at a time. Each push ends with the lease, to the millisecond, and with the ownership.
+/// Thread-safe.</summary>
 internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 {
     /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a
@@ -22,7 +23,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Interval of the checks while there is nothing to replicate.</summary>
-    private static readonly TimeSpan IdleLookInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(2);
 
     private readonly NodeId _self;
     private readonly CopyHistory _copies;
@@ -35,8 +36,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private readonly PushMeter _meter;
     private long _leaseEndTicks;
     private volatile ImmutableSortedSet<ResourceId> _followed = ImmutableSortedSet<ResourceId>.Empty;
-    private Func<Task<ClusterState>> _look = () => Task.FromResult(ClusterState.Empty);
-    private Func<ReportPush, CancellationToken, Task<bool>> _tell = (_, _) => Task.FromResult(false);
+    private Func<Task<ClusterState>> _readState = () => Task.FromResult(ClusterState.Empty);
+    private Func<ReportPush, CancellationToken, Task<bool>> _reportToLeader = (_, _) => Task.FromResult(false);
     private Pusher? _pusher;
     private PushReceiver? _receiver;
     private ListScripts? _scripts;
@@ -45,7 +46,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         (_self, _copies, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
-        _leaseTimer = time.CreateTimer(_ => LookAtLease(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _leaseTimer = time.CreateTimer(_ => CheckLease(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public PushResults Results { get; } = new();
@@ -53,7 +54,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private TimeSpan LeaseLeft => new TimeSpan(Interlocked.Read(ref _leaseEndTicks)) - MonotonicClock.Now;
 
     /// <summary>Adds the parts that need the node loop, which is created together with this object.</summary>
-    /// <param name="look">Returns the present projection.</param>
+    /// <param name="look">Returns the current cluster state.</param>
     /// <param name="tell">Sends the result of a push to the leader, for the log; false: it did not arrive.</param>
     public void Connect(
         Func<Task<ClusterState>> look,
@@ -61,20 +62,21 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         PushReceiver receiver,
         Pusher pusher,
         ListScripts scripts
-    ) => (_look, _tell, _receiver, _pusher, _scripts) = (look, tell, receiver, pusher, scripts);
+    ) => (_readState, _reportToLeader, _receiver, _pusher, _scripts) = (look, tell, receiver, pusher, scripts);
 
     /// <summary>Sets the configuration in force; on the loop's thread.</summary>
     public void Follow(ClusterDefinition definition) => _followed = [.. definition.Replications.Select(r => r.Follows)];
 
-    /// <summary>The end of the lease has moved, or the lease is gone; called on the loop's thread.</summary>
+    /// <summary>Sets the time at which the lease, and so each push, ends; null: the lease is gone. Called on the loop's
+    /// thread.</summary>
     public void LeaseMoved(TimeSpan? leaseEnd)
     {
         Interlocked.Exchange(ref _leaseEndTicks, leaseEnd?.Ticks ?? 0);
         if (!_pushes.IsEmpty)
-            LookAtLease();
+            CheckLease();
     }
 
-    /// <summary>Runs until the daemon ends. That also ends a push under way.</summary>
+    /// <summary>Starts scheduled pushes until the daemon ends, which also ends running pushes.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var due = new List<Task>();
@@ -82,10 +84,10 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         {
             while (true)
             {
-                await CommonPause.EndAsync(IsIdle() ? IdleLookInterval : PollInterval, cancellationToken);
+                await CommonPause.EndAsync(IsIdle() ? IdlePollInterval : PollInterval, cancellationToken);
                 if (IsIdle())
                     continue;
-                var state = await _look().WaitAsync(cancellationToken);
+                var state = await _readState().WaitAsync(cancellationToken);
                 // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all
                 // pushes.
                 var ended = due.FindAll(t => t.IsCompleted);
@@ -93,7 +95,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 await Task.WhenAll(ended);
                 foreach (var row in state.Definition?.Replications ?? [])
                     Advance(state, row, due, cancellationToken);
-                await LookAtListsAsync(state, cancellationToken);
+                await CheckListsAsync(state, cancellationToken);
             }
         }
         finally
@@ -120,25 +122,25 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     )
     {
         var side = ActiveSide.OfResource(state, row.Follows);
-        if (side.Node == _self && !TryNote(new CopyName(row.Name, IsList: false), side.Token))
+        if (side.Node == _self && !TryRecordOwnership(new CopyName(row.Name, IsList: false), side.Token))
             return;
         foreach (
             var push in _pushes.Keys.Where(p => p.Row == row.Name && (side.Node != _self || side.Token != p.Token))
         )
             push.End();
-        var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
+        var schedule = _rows.GetOrAdd(row.Name, _ => new RowState());
         if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows))
             return;
-        if (standing.Busy.CurrentCount == 0)
+        if (schedule.Busy.CurrentCount == 0)
             return;
         var targets = PushRule
             .Targets(state, row.Follows, _self)
-            .Where(t => standing.IsDue(row, t, side.Token, state.Nodes[t].Epoch))
+            .Where(t => schedule.IsDue(row, t, side.Token, state.Nodes[t].Epoch))
             .ToList();
         // A round without targets still notices an empty directory, for the nodes that return.
-        if (targets.Count == 0 && !standing.IsDue(row, _self, side.Token, LogIndex.None))
+        if (targets.Count == 0 && !schedule.IsDue(row, _self, side.Token, LogIndex.None))
             return;
-        standing.Begin(_self, side.Token, LogIndex.None);
+        schedule.Begin(_self, side.Token, LogIndex.None);
         due.Add(PushAsync(state, row, side.Token, targets, PushOptions.Scheduled, cancellationToken));
     }
 
@@ -160,7 +162,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         CancellationToken cancellationToken
     )
     {
-        var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
+        var schedule = _rows.GetOrAdd(row.Name, _ => new RowState());
         var results = new List<PushResult>();
         BestEffort.Do(() => _copies.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
         await UnderLeaseAsync(row.Name, token, "", PushAllAsync, cancellationToken);
@@ -168,14 +170,14 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            await standing.Busy.WaitAsync(ended);
+            await schedule.Busy.WaitAsync(ended);
             try
             {
                 foreach (var target in targets)
                 {
                     var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);
                     if (!options.IsDryRun)
-                        standing.Begin(target, token, epoch);
+                        schedule.Begin(target, token, epoch);
                     var result = await _pusher!.RunAsync(row, to, token, options, ended);
                     results.Add(result);
                     if (options.IsDryRun)
@@ -185,16 +187,16 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                         LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
                     if (isNews && result.Warning.Length > 0)
                         LogIncomplete(row.Name, result.Warning);
-                    var isTold = !isNews || await _tell(Report(state, row, result, options), cancellationToken);
-                    if (!isTold)
+                    var isReported = !isNews || await _reportToLeader(Report(state, row, result, options), cancellationToken);
+                    if (!isReported)
                         Results.Untell(row.Name, target);
-                    if (!isTold || result.Outcome == PushOutcome.Refused)
-                        standing.SoonAgain(target);
+                    if (!isReported || result.Outcome == PushOutcome.Refused)
+                        schedule.SoonAgain(target);
                 }
             }
             finally
             {
-                standing.Busy.Release();
+                schedule.Busy.Release();
             }
         }
     }
@@ -210,7 +212,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         using var lease = new PushLease(name, token, cancellationToken);
         _pushes[lease] = true;
-        LookAtLease();
+        CheckLease();
         try
         {
             await push(lease.Ended);
@@ -240,10 +242,10 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         );
     }
 
-    private bool TryNote(CopyName name, LogIndex token) =>
+    private bool TryRecordOwnership(CopyName name, LogIndex token) =>
         BestEffort.Do(() => _copies.Writing(name, token), why => LogNotNoted(name.Name, why));
 
-    private void LookAtLease()
+    private void CheckLease()
     {
         var left = LeaseLeft;
         if (left > TimeSpan.Zero)

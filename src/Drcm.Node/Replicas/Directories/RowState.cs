@@ -5,31 +5,33 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The time and target of each push of a row. Thread-safe.</summary>
+/// <summary>The push schedule of one row of <c>[CM_REPLICATION]</c>: when the last push to each node began, and whether
+/// the next one is due. Thread-safe.</summary>
 internal sealed class RowState
 {
-    /// <summary>A refused push transferred nothing, so it costs little to ask again soon.</summary>
-    private static readonly TimeSpan RefusedPause = TimeSpan.FromSeconds(5);
+    /// <summary>Delay before a refused push is retried. Such a push transferred nothing, so an early retry costs
+    /// little.</summary>
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<NodeId, Turn> _turns = new();
+    private readonly ConcurrentDictionary<NodeId, Attempt> _lastAttempts = new();
 
-    /// <summary>One push of a row at a time.</summary>
+    /// <summary>Held during a push, so that only one push of the row runs at a time.</summary>
     public SemaphoreSlim Busy { get; } = new(1, 1);
 
     /// <summary>Whether the schedule requires a push now. A node that has just come up gets one at once, because it may
     /// need it to take its resources home.</summary>
     public bool IsDue(ReplicationDefinition row, NodeId to, LogIndex token, LogIndex epoch)
     {
-        if (!_turns.TryGetValue(to, out var last) || last.Token != token || last.Epoch != epoch)
+        if (!_lastAttempts.TryGetValue(to, out var last) || last.Token != token || last.Epoch != epoch)
             return true;
         return MonotonicClock.Now - last.BeganAt
-            >= (last.IsSoonAgain && RefusedPause < row.Every ? RefusedPause : row.Every);
+            >= (last.IsSoonAgain && RetryInterval < row.Every ? RetryInterval : row.Every);
     }
 
     public void Begin(NodeId to, LogIndex token, LogIndex epoch) =>
-        _turns[to] = new Turn(token, epoch, MonotonicClock.Now, IsSoonAgain: false);
+        _lastAttempts[to] = new Attempt(token, epoch, MonotonicClock.Now, IsSoonAgain: false);
 
-    public void SoonAgain(NodeId to) => _turns[to] = _turns[to] with { IsSoonAgain = true };
+    public void SoonAgain(NodeId to) => _lastAttempts[to] = _lastAttempts[to] with { IsSoonAgain = true };
 
-    private sealed record Turn(LogIndex Token, LogIndex Epoch, TimeSpan BeganAt, bool IsSoonAgain);
+    private sealed record Attempt(LogIndex Token, LogIndex Epoch, TimeSpan BeganAt, bool IsSoonAgain);
 }

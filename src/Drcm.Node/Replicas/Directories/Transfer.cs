@@ -10,37 +10,39 @@ namespace Drcm.Node.Replicas.Directories;
 /// <param name="Warning">What a complete copy lacks; empty: nothing. The detail contains it.</param>
 internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning = "");
 
-/// <summary>The runs of rsync for one push that the other node has allowed.</summary>
+/// <summary>Runs rsync for one push that the receiver has allowed. Where needed, further runs measure the space for
+/// replaced files, repeat the push without ACLs or attributes that the receiver refuses, and set aside the files that
+/// only the receiver has.</summary>
 /// <param name="limit">Time for all runs together.</param>
-/// <param name="rsync">Runs the words within a time.</param>
+/// <param name="rsync">Runs a command line with a timeout.</param>
 internal sealed class Transfer(
     ReplicationDefinition row,
     NodeDefinition to,
-    PeerAnswer leave,
+    PeerAnswer permission,
     TimeSpan limit,
     Func<ImmutableArray<string>, TimeSpan, Task<ScriptResult>> rsync
 )
 {
     private readonly TimeSpan _end = MonotonicClock.Now + limit;
-    private readonly RsyncTarget _target = new(row.AddressOf(to), leave.Lock, leave.Aside);
+    private readonly RsyncTarget _target = new(row.AddressOf(to), permission.Lock, permission.Aside);
 
     public async Task<Ending> RunAsync(bool isDryRun)
     {
-        if (leave.Room is { } room && await WithoutRoomAsync(room) is { } stopped)
+        if (permission.Room is { } room && await CheckRoomAsync(room) is { } stopped)
             return stopped;
         // A source that cannot have ACLs would remove those of the other copy.
         var extras = DirectoryLook.ExtrasOf(row.Directory);
-        var result = await StartAsync(RsyncWords.Of(row, _target, extras, isDryRun));
+        var result = await RunRsyncAsync(RsyncWords.Of(row, _target, extras, isDryRun));
         var (first, refused) = (RsyncOutput.Read(result.Output), RsyncOutput.Refused(result.ExitCode, result.Output));
         if (refused != FileExtras.None && !RsyncOutput.HasNotKept(result.Output))
         {
             // Only a run without these errors shows that all files have arrived.
             var again = _target.Aside.Length == 0 ? _target : _target with { Aside = $"{_target.Aside}-2" };
-            result = await StartAsync(RsyncWords.Of(row, again, extras & ~refused, isDryRun));
+            result = await RunRsyncAsync(RsyncWords.Of(row, again, extras & ~refused, isDryRun));
         }
         if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
             return Failure(result);
-        if (await WithoutLeftoversAsync() is { } failed)
+        if (await SetLeftoversAsideAsync() is { } failed)
             return failed;
         var warning = RsyncOutput.Warning(refused, to.Id);
         var detail = isDryRun ? $"would push {first.Text}" : first.Text;
@@ -48,9 +50,9 @@ internal sealed class Transfer(
     }
 
     /// <returns>Null: everything that the push would replace fits.</returns>
-    private async Task<Ending?> WithoutRoomAsync(long room)
+    private async Task<Ending?> CheckRoomAsync(long room)
     {
-        var result = await StartAsync(RsyncWords.Measuring(row, _target));
+        var result = await RunRsyncAsync(RsyncWords.Measuring(row, _target));
         if (result.TimedOut || !RsyncOutput.HasStatistics(result.Output))
             return Failure(result);
         return RsyncOutput.Read(result.Output).DiskBytes is var needed && needed > room
@@ -59,15 +61,15 @@ internal sealed class Transfer(
     }
 
     /// <returns>Null: the files that only the other node has are set aside, or need not be.</returns>
-    private async Task<Ending?> WithoutLeftoversAsync()
+    private async Task<Ending?> SetLeftoversAsideAsync()
     {
         if (row.Mode == ReplicationMode.Mirror || _target.Aside.Length == 0)
             return null;
-        var result = await StartAsync(RsyncWords.KeepingLeftovers(row, _target));
+        var result = await RunRsyncAsync(RsyncWords.KeepingLeftovers(row, _target));
         return result.Succeeded ? null : Failure(result);
     }
 
-    private Task<ScriptResult> StartAsync(ImmutableArray<string> words) =>
+    private Task<ScriptResult> RunRsyncAsync(ImmutableArray<string> words) =>
         rsync(words, TimeSpan.FromTicks(Math.Max((_end - MonotonicClock.Now).Ticks, TimeSpan.TicksPerMillisecond)));
 
     private Ending Failure(ScriptResult result) =>
@@ -82,7 +84,7 @@ internal sealed class Transfer(
                     ? NoRoom("the files")
                     : $"{row.User} cannot move the files that the push replaces to {Folder} on {to.Id}, so they stay; "
                         + (
-                            leave.IsJudged
+                            permission.IsJudged
                                 ? "correct the permissions there"
                                 : $"upgrade {to.Id}, which then makes that folder"
                         ),
@@ -95,7 +97,7 @@ internal sealed class Transfer(
             }
         );
 
-    private string? Folder => Path.GetDirectoryName(leave.Aside);
+    private string? Folder => Path.GetDirectoryName(permission.Aside);
 
     private string NoRoom(string what) =>
         $"{to.Id} has no room in {Folder} to keep {what} that the push would replace; make room there, or move "

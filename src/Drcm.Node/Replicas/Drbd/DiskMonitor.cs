@@ -9,37 +9,39 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Drbd;
 
-/// <summary>Watches the DRBD resources of this node's file systems: reports copies that nobody may use, and tells the
-/// leader what <see cref="DiskWatch"/> finds.</summary>
+/// <summary>Polls the DRBD resources of this node's file systems, periodically and after each event of DRBD. Reports
+/// copies that nobody may use, sends the findings of <see cref="DiskWatch"/> to the leader, and resumes frozen writes
+/// when that is allowed.</summary>
 internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 {
-    /// <summary>Periodic looks from one reading of a guarded resource's options to the next. DRBD has no event for
+    /// <summary>Number of periodic polls between two readings of a resource's fencing options. DRBD has no event for
     /// their change.</summary>
-    private const int GuardLooks = 10;
+    private const int PollsPerGuardCheck = 10;
 
-    /// <summary>How long a look waits for the leader's answer to its report.</summary>
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(500);
+    /// <summary>How long a poll waits for the leader's answer to its report.</summary>
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (bool? IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
 
-    /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
-    private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
-    private long _dueLooks;
-    private Task _telling = Task.CompletedTask;
+    /// <summary>What <see cref="Changed"/> last received. Default: the first poll is not over, so the node has reported
+    /// that it knows nothing.</summary>
+    private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _published;
+    private long _periodicPolls;
+    private Task _sending = Task.CompletedTask;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the
-    /// events have missed.</summary>
+    /// <summary>Time between periodic polls. They repeat reports, follow the log, and find what DRBD's events have
+    /// missed.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns the present projection.</summary>
+    /// <summary>Returns the current cluster state.</summary>
     public Func<ClusterState> State { get; set; } = () => ClusterState.Empty;
 
-    /// <summary>Whether this node leads the log. Any other leader hears the owner itself.</summary>
+    /// <summary>Whether this node is the leader. Any other leader receives the owner's reports directly.</summary>
     public Func<bool> IsLeading { get; set; } = () => false;
 
     /// <summary>Sends a report to the leader. If it does not arrive, the next check repeats it.</summary>
@@ -48,10 +50,10 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Receives all copies on this node, and those that nobody may use, after each change.</summary>
     public Action<ImmutableArray<DiskReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
-    /// <summary>A command works on the resource. This node does not get its file system until
+    /// <summary>Reserves the DRBD resource for a command. This node is not given its file system until
     /// <see cref="Release"/>.</summary>
     /// <param name="why">A clause for the status.</param>
-    /// <returns>False: another command does.</returns>
+    /// <returns>False: another command has reserved the resource.</returns>
     public bool TryHold(string disk, string why) => _held.TryAdd(disk, why);
 
     public void Release(string disk) => _held.TryRemove(disk, out _);
@@ -79,7 +81,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             var (isDue, next) = (due.IsCompleted, events.NextAsync());
             await ReadDisksAsync(isDue, cancellationToken);
             await events.FollowAsync(
-                _told.Reports.IsDefault ? [] : [.. _told.Reports.Select(r => r.Disk)],
+                _published.Reports.IsDefault ? [] : [.. _published.Reports.Select(r => r.Disk)],
                 mayRetry: isDue
             );
             if (isDue)
@@ -88,13 +90,13 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         }
     }
 
-    /// <param name="isDue">False: an event has caused this look.</param>
+    /// <param name="isDue">True for a periodic poll; false: an event has caused this poll.</param>
     private async Task ReadDisksAsync(bool isDue, CancellationToken cancellationToken)
     {
         if (State().Definition is not { } definition)
             return;
         if (isDue)
-            _dueLooks++;
+            _periodicPolls++;
         var (reports, unfit) = (
             ImmutableArray.CreateBuilder<DiskReport>(),
             ImmutableArray.CreateBuilder<UnfitReport>()
@@ -125,28 +127,29 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             if (watch.MayThaw)
                 await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news)
-                await TellAsync(report, cancellationToken);
+                await SendReportAsync(report, cancellationToken);
             await CheckGuardAsync(state, slot.Id, disk, isDue, cancellationToken);
             reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere == true });
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
-        if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit))
+        if (!_published.Unfit.IsDefault && all.Reports.SequenceEqual(_published.Reports) && all.Unfit.SequenceEqual(_published.Unfit))
             return;
-        _told = all;
+        _published = all;
         Changed?.Invoke(all.Reports, all.Unfit);
     }
 
-    /// <summary>One report at a time; a later look repeats the others. The looks go on without an answer: a node that
-    /// was cut off returns with its newest look, and the leader decides with that.</summary>
-    private async Task TellAsync(ReportDisk report, CancellationToken cancellationToken)
+    /// <summary>Sends a report to the leader, unless one is pending; a later poll repeats skipped reports. Polling
+    /// continues without an answer, so that a node that was cut off returns with its newest state, on which the leader
+    /// decides.</summary>
+    private async Task SendReportAsync(ReportDisk report, CancellationToken cancellationToken)
     {
-        if (!_telling.IsCompleted)
+        if (!_sending.IsCompleted)
             return;
         // Throws if the former report has failed.
-        await _telling;
-        _telling = Tell(report, cancellationToken);
-        await _telling
-            .WaitAsync(AnswerWithin, Time, cancellationToken)
+        await _sending;
+        _sending = Tell(report, cancellationToken);
+        await _sending
+            .WaitAsync(AnswerTimeout, Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -165,7 +168,9 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             return _watches.TryGetValue(disk, out var watch) ? watch : _watches[disk] = new DiskWatch(self, disk);
     }
 
-    /// <summary>Asks DRBD now and then, for each new token, and while the log lacks the guard of this owner.</summary>
+    /// <summary>Checks whether the resource is guarded (DRBD asks drcm before it writes without its peer). On the
+    /// owner, reports a result that differs from the log. Checks periodically, for each new token, and while the log
+    /// lacks the guard of this owner.</summary>
     private async Task CheckGuardAsync(
         ClusterState state,
         SlotId id,
@@ -178,7 +183,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
         var isNew = state.Level >= FeatureLevel.Fourth;
         var known = _guards.GetValueOrDefault(disk);
-        var isOld = isNew && (known.IsThere is null || _dueLooks % GuardLooks == 0);
+        var isOld = isNew && (known.IsThere is null || _periodicPolls % PollsPerGuardCheck == 0);
         var isMissing = own is not null && !isLogged;
         if (!(isNew && known.Token != own?.Token) && !(isDue && (isOld || isMissing)))
             return;
@@ -188,6 +193,6 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         if (own is null || isGuarded != !isLogged)
             return;
         var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
-        await TellAsync(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
+        await SendReportAsync(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
     }
 }

@@ -1,7 +1,7 @@
 namespace Drcm.Node.Replicas.Drbd;
 
-/// <summary>Follows the events of DRBD resources, to learn at once that something has changed. Nobody reads the events:
-/// a look at the whole state follows.</summary>
+/// <summary>Wakes <see cref="DiskMonitor"/> as soon as a DRBD resource changes. Runs one <c>drbdsetup events2</c> (a
+/// "follower") for each resource. The events are not parsed, because the monitor then polls the whole state.</summary>
 internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
 {
     private volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -9,8 +9,8 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
     private ImmutableArray<string> _disks = [];
     private Task[] _followers = [];
 
-    /// <summary>Ends with the first event after this call. Call it before a look, so that no change during the look is
-    /// missed.</summary>
+    /// <summary>Completes at the first event after this call. Call it before a poll, so that no change during the poll
+    /// is missed.</summary>
     public Task NextAsync()
     {
         if (_next.Task.IsCompleted)
@@ -20,8 +20,8 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
 
     /// <param name="disks">The resources that are up. A follower gets no events after the module was unloaded, so it
     /// ends when its resource is down.</param>
-    /// <param name="mayRetry">Followers that have failed start again. Their error counts as an event, so this must not
-    /// be true after each one.</param>
+    /// <param name="mayRetry">Restarts followers that have failed. A failure counts as an event, so passing true after
+    /// each event would cause a busy loop.</param>
     public async Task FollowAsync(ImmutableArray<string> disks, bool mayRetry)
     {
         if (disks.SequenceEqual(_disks) && !(mayRetry && _followers.Any(f => f.IsCompleted)))

@@ -3,21 +3,23 @@ using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.Node.Replicas.Drbd;
 
-/// <summary>DRBD marks the copy of a secondary that stops in order as <c>Outdated</c>. Without the peer, only a forced
-/// promotion lifts that mark. The daemon does that only for <c>drcm drbd accept-loss</c>.</summary>
+/// <summary>Lifts DRBD's <c>Outdated</c> mark from this node's copy, only for <c>drcm drbd accept-loss</c>. DRBD sets
+/// the mark on a secondary that stops cleanly. Without the peer, only a forced promotion lifts it.</summary>
 internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonitor monitor)
 {
-    /// <summary>Others may have the disk open for a moment: udev reads it.</summary>
-    private const int DemotionsMax = 50;
+    /// <summary>How often a demotion is retried. Other programs, such as udev, may have the disk open for a
+    /// moment.</summary>
+    private const int DemotionRetriesMax = 50;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A line for the operator, with the commands that lift the mark.</summary>
     public static string Stays(string disk, string node, string why) =>
         $"DRBD still calls that copy Outdated ({why}); on {node}: drbdadm primary --force {disk}; "
             + $"drbdadm secondary {disk}";
 
-    /// <summary>Cannot be cancelled, because the host would stay primary.</summary>
+    /// <summary>Forces a promotion, and demotes again. Cannot be cancelled, because the host would stay
+    /// primary.</summary>
     /// <returns>A line for the operator; empty: there was no mark.</returns>
     public async Task<string> LiftAsync(string disk)
     {
@@ -36,11 +38,11 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
         {
             var problem = await programs.ForcePrimaryAsync(disk, seen, CancellationToken.None);
             // Of several volumes, some may be primary also after a failure.
-            var stays = await DemoteAsync(disk, seen);
+            var demoteError = await DemoteAsync(disk, seen);
             return problem is not null
                 ? Stays(disk, self.Value, problem)
                 : $"DRBD on {self} no longer calls that copy "
-                    + $"Outdated{(stays is null ? "" : $", but the host is still primary: {stays}")}";
+                    + $"Outdated{(demoteError is null ? "" : $", but the host is still primary: {demoteError}")}";
         }
         finally
         {
@@ -50,7 +52,7 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
 
     private async Task<string?> DemoteAsync(string disk, DrbdState seen)
     {
-        for (var left = DemotionsMax; ; left--, await Task.Delay(Pause, monitor.Time))
+        for (var left = DemotionRetriesMax; ; left--, await Task.Delay(RetryInterval, monitor.Time))
         {
             var problem = await programs.DemoteAsync(disk, seen, CancellationToken.None);
             if (problem is null || left == 0)

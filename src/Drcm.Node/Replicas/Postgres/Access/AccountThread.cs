@@ -8,8 +8,9 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// (<c>peer</c> in pg_hba.conf), and lets only the owner of the data in as the superuser.</summary>
 internal static class AccountThread
 {
-    /// <summary>A new thread keeps the user of the thread that starts it. The runtime starts those for sockets and
-    /// timers at their first use, and they start workers of the pool.</summary>
+    /// <summary>Makes the runtime start its socket and timer threads now, as the daemon's user. It would otherwise
+    /// start them at their first use, and a new thread inherits the user of its creator. Those threads in turn start
+    /// workers of the thread pool.</summary>
     static AccountThread()
     {
         using var timer = new Timer(_ => { }, null, TimeSpan.FromHours(1), Timeout.InfiniteTimeSpan);

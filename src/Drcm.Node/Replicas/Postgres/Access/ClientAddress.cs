@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>A floating address that runs together with a database, or on one of its replicas.</summary>
-/// <param name="IsCertain">Clients use it for the database: no service or application runs with it.</param>
+/// <param name="IsCertain">Clients certainly use the address for this database: no service, application or other
+/// database runs with it.</param>
 internal sealed record ClientAddress(string Address, bool IsCertain)
 {
     public static ImmutableArray<ClientAddress> Of(ClusterDefinition definition, ResourceId database)
@@ -24,7 +25,8 @@ internal sealed record ClientAddress(string Address, bool IsCertain)
         CheckTarget.Parse(check.Target) is { Kind: CheckKind.Standby } target
         && CheckTarget.Standby(target.Of)?.Database == database.Nickname;
 
-    /// <summary>Such as pgbouncer, or another database with its own address.</summary>
+    /// <summary>Whether the address may be meant for another member of the group, such as pgbouncer or a second
+    /// database.</summary>
     private static bool MayServeInstead(SlotTopology member) =>
         member.Id.Resource.Kind is ResourceKind.Service or ResourceKind.Application || member.Unit.Databases.Length > 1;
 }

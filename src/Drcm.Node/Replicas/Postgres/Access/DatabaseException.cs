@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <summary>PostgreSQL refused something, or does not answer. The message says what to do, if drcm knows it.</summary>
 internal sealed class DatabaseException(string message, Exception? inner = null) : ReplicaException(message, inner)
 {
-    /// <summary>Each attempt costs the primary a checkpoint and WAL for its archive.</summary>
+    /// <summary>A retry is expensive: each attempt costs the primary a checkpoint, and WAL for its archive.</summary>
     public bool IsCostly { get; init; }
 
     /// <summary>The server did not start.</summary>
@@ -14,8 +14,8 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     /// <summary>The server has neither answered nor refused.</summary>
     public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
 
-    /// <summary>The host lacks the locale of the database. All other errors of that function have a code of their
-    /// own.</summary>
+    /// <summary>The host lacks the locale of the database. All other errors of PostgreSQL's <c>CheckMyDatabase</c> have
+    /// their own SQLSTATE.</summary>
     public bool IsOfLocale =>
         InnerException
             is Npgsql.PostgresException

@@ -18,13 +18,13 @@ internal sealed record DatabaseFiles(
     string Log
 )
 {
-    /// <summary>Read by PostgreSQL as its <c>config_file</c>.</summary>
+    /// <summary>drcm's settings file, which PostgreSQL reads as its <c>config_file</c>.</summary>
     public string OwnSettings => Path.Combine(Data, "drcm.conf");
 
-    /// <summary>Has the settings of cm.cfg.</summary>
+    /// <summary>The file with the PostgreSQL settings from cm.cfg.</summary>
     public string SharedSettings => Path.Combine(Data, "drcm_cluster.conf");
 
-    /// <summary>On a primary, names the slots for which logical consumers wait.</summary>
+    /// <summary>The file that, on a primary, names the replication slots for which logical consumers wait.</summary>
     public string SlotSettings => Path.Combine(Data, "drcm_slots.conf");
 
     /// <summary>The administrator's <c>pg_hba.conf</c>, which drcm never changes.</summary>
@@ -33,23 +33,22 @@ internal sealed record DatabaseFiles(
     /// <summary>The clock for all waits and timeouts of the work on this cluster.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Port of the server.</summary>
     public int Port { get; init; }
 
-    /// <summary>Read by PostgreSQL as its <c>hba_file</c>.</summary>
+    /// <summary>drcm's client authentication file, which PostgreSQL reads as its <c>hba_file</c>.</summary>
     public string OwnAccess => Path.Combine(Data, "drcm_hba.conf");
 
-    /// <summary>Has the password with which a replica logs in at the primary.</summary>
+    /// <summary>The file with the password with which a replica logs in at the primary.</summary>
     public string OwnPassword => Path.Combine(Data, "drcm.pass");
 
-    /// <summary>With this file, PostgreSQL starts as a replica.</summary>
+    /// <summary>The file that makes PostgreSQL start as a replica.</summary>
     public string StandbySignal => Path.Combine(Data, "standby.signal");
 
-    /// <summary>With this file, the data is complete only after WAL from the primary. The first start removes
+    /// <summary>The file that marks data as complete only after WAL from the primary. The first start removes
     /// it.</summary>
     public string BackupLabel => Path.Combine(Data, "backup_label");
 
-    /// <summary>With this file, drcm has created the cluster, and nobody has made settings for it.</summary>
+    /// <summary>The file that marks a cluster which drcm has created, and nobody has configured.</summary>
     public string Untouched => Path.Combine(Data, "drcm.untouched");
 
     public string Wal => Path.Combine(Data, "pg_wal");

@@ -13,11 +13,12 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
 
     private static readonly ScriptRunner Runner = new();
 
-    /// <summary>Reading a setting takes milliseconds.</summary>
+    /// <summary>Timeout for reading a setting, which normally takes milliseconds.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="heard">Receives the output while the program runs.</param>
-    /// <param name="environment">Secrets, because every user of the host can see the arguments.</param>
+    /// <param name="environment">Environment variables. Secrets belong here, because every user of the host can see the
+    /// arguments.</param>
     /// <param name="ofOwner">Variables that the owner of the data has chosen, as <c>NAME=VALUE</c>. They override all
     /// others.</param>
     /// <exception cref="DatabaseException">The program failed. The message has its first error, or its last
@@ -34,8 +35,8 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         ImmutableArray<string> ofOwner = default
     )
     {
-        // setpriv begins as root, and must not see LD_PRELOAD. So they travel under other names, and a shell of the
-        // owner sets them.
+        // setpriv starts as root, and must not see LD_PRELOAD. So the owner's variables are passed under other names,
+        // and a shell that runs as the owner sets them.
         string[] carriers = ofOwner.IsDefault ? [] : [.. ofOwner.Select((_, i) => $"DRCM_CARRIED_{i}")];
         string[] shell =
             carriers.Length == 0
@@ -49,7 +50,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
                     "sh",
                 ];
         environment = [.. environment.IsDefault ? [] : environment, .. carriers.Select((c, i) => $"{c}={ofOwner[i]}")];
-        var call = Call([.. As(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], timeout);
+        var call = Call([.. AsAccount(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], timeout);
         var result = await Runner.RunAsync(
             call with
             {
@@ -61,7 +62,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         cancellationToken.ThrowIfCancellationRequested();
         if (result.Succeeded)
             return result.Output;
-        // After an error, pg_basebackup says how it has tidied up.
+        // Prefer the first error to the last line, in which pg_basebackup only reports its cleanup.
         throw new DatabaseException(
             result
                 .Output.Split('\n', '\r')
@@ -75,8 +76,8 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     public Task<string> ReadOwnSettingAsync(string name, CancellationToken cancellationToken) =>
         ReadAsync(name, ["-c", $"config_file={files.OwnSettings}"], cancellationToken);
 
-    /// <summary>Checks the lines of cm.cfg without <c>postgresql.auto.conf</c>. PostgreSQL judges only the last value
-    /// of a name, so a wrong one would pass until somebody resets the other.</summary>
+    /// <summary>Checks the settings from cm.cfg without <c>postgresql.auto.conf</c>. PostgreSQL validates only the last
+    /// value of a setting, so a wrong value would pass until somebody resets the one that overrides it.</summary>
     /// <exception cref="DatabaseException">A line has an error.</exception>
     public Task CheckSharedAsync(CancellationToken cancellationToken) =>
         ReadAsync(
@@ -89,7 +90,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     {
         ImmutableArray<string> words =
         [
-            .. As(files.Owner),
+            .. AsAccount(files.Owner),
             Path.Combine(files.Programs, "postgres"),
             "-C",
             name,
@@ -102,14 +103,14 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         var lines = result.Output.TrimEnd().Split('\n');
         if (result.Succeeded)
             return lines[^1];
-        var said = lines
+        var messages = lines
             .Where(line => !line.Contains($"{NoData}/", StringComparison.Ordinal))
             .Select(line => line.Split(["LOG:  ", "HINT:  ", "DETAIL:  "], 2, StringSplitOptions.None))
             .Where(parts => parts.Length == 2)
             .Select(parts => parts[1].TrimEnd('.'))
             .Take(2)
             .ToArray();
-        throw new DatabaseException(said.Length > 0 ? string.Join("; ", said) : result.Summary);
+        throw new DatabaseException(messages.Length > 0 ? string.Join("; ", messages) : result.Summary);
     }
 
     /// <summary>Runs a program as the account of the daemon.</summary>
@@ -140,7 +141,7 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         reader ??= FileOwner.Of(settings);
         ImmutableArray<string> words =
         [
-            .. As(reader),
+            .. AsAccount(reader),
             Path.Combine(programs, "postgres"),
             "-C",
             name,
@@ -148,14 +149,15 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             Path.GetDirectoryName(settings)!,
         ];
         var result = await Runner.RunAsync(Call(words, ReadTimeout), cancellationToken);
-        // Warnings come first.
+        // The value is the last line, after any warnings.
         if (result.Succeeded)
             return result.Output.TrimEnd().Split('\n')[^1];
-        // A broken line elsewhere in the file must not keep a running server from being looked after.
+        // A broken line elsewhere in the file must not keep drcm from managing a running server.
         return Scan(reader, settings, name) ?? throw new DatabaseException($"{settings}: {result.Summary}");
     }
 
-    /// <summary>The last value in the file itself, or PostgreSQL's default; null: there is none.</summary>
+    /// <summary>Parses a setting from the file, without its includes. Returns the last value, or PostgreSQL's default
+    /// for <c>port</c> and <c>hba_file</c>; otherwise null.</summary>
     public static string? Scan(Account reader, string settings, string name) =>
         reader
             .TextOf(settings)
@@ -181,8 +183,9 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             Timeout = timeout,
         };
 
-    /// <summary>libpq looks for certificates in the home directory, and fails if it may not enter it.</summary>
-    private static string[] As(Account owner) =>
+    /// <summary>The command prefix that runs a program as the owner. It sets <c>HOME</c>, because libpq searches there
+    /// for certificates, and fails if it may not enter that directory.</summary>
+    private static string[] AsAccount(Account owner) =>
         Posix.EffectiveUser() == owner.User
             ? []
             :

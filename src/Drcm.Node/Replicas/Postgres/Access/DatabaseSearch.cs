@@ -5,18 +5,18 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>Finds a PostgreSQL cluster by its name in Debian's layout (<c>17/main</c>) or by its data
 /// directory.</summary>
-/// <param name="debian">Settings of the clusters of Debian.</param>
+/// <param name="debian">The directory with the settings of Debian's clusters.</param>
 internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 {
     public const string Debian = "/etc/postgresql";
 
-    /// <summary>Older versions restart to follow another primary.</summary>
+    /// <summary>The oldest supported major version. Older ones need a restart to follow another primary.</summary>
     private const int OldestVersion = 13;
 
-    /// <summary>PostgreSQL has a new one each year.</summary>
+    /// <summary>How many major versions the search tries. PostgreSQL has a new one each year.</summary>
     private const int VersionsMax = 50;
 
-    /// <param name="cluster">As the row of cm.cfg has it.</param>
+    /// <param name="cluster">Name or data directory, as in cm.cfg.</param>
     /// <exception cref="DatabaseException">There is no such cluster, or this node cannot run it.</exception>
     public async Task<DatabaseFiles> FindAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -44,7 +44,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = access };
     }
 
-    /// <summary>The data directory of a row, whatever it contains; null: this host has no such cluster.</summary>
+    /// <summary>The data directory of a cluster, whatever it contains; null: this host has no such cluster.</summary>
     /// <exception cref="DatabaseException">Its settings cannot be read.</exception>
     public async Task<string?> DataOfAsync(string cluster, CancellationToken cancellationToken)
     {
@@ -97,7 +97,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         var owner = FileOwner.Of(data);
         if (owner.User == 0)
             throw new DatabaseException($"{data} belongs to root; give it to the account of PostgreSQL");
-        // A new copy belongs on the disk behind a link.
+        // Resolve links, so that a base backup goes to the disk that has the data.
         return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, owner, log);
     }
 

@@ -15,7 +15,8 @@ internal sealed class DatabaseSession : ISqlSession
 
     private const string Database = "postgres";
 
-    /// <summary>What a site sets for its clients must not change drcm's statements.</summary>
+    /// <summary>Options for drcm's sessions. They override the administrator's defaults for clients, which must not
+    /// affect drcm's statements.</summary>
     public const string Settings =
         "-c role=none -c search_path=pg_catalog -c synchronous_commit=on "
         + "-c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off "
@@ -31,13 +32,14 @@ internal sealed class DatabaseSession : ISqlSession
     /// <summary>The server process of this session.</summary>
     public int ProcessId => _connection.ProcessID;
 
-    /// <summary>The name with which it has logged in.</summary>
+    /// <summary>The role with which the session has logged in.</summary>
     public string User => _connection.UserName!;
 
-    /// <summary>It is not lost, and no longer runs a statement that was given up.</summary>
+    /// <summary>Whether the session is usable: it is connected, and no abandoned statement still runs.</summary>
     public bool IsOpen => _statement.IsCompleted && _connection.State == ConnectionState.Open;
 
-    /// <summary>On the server of another node, as PostgreSQL's own programs log in there.</summary>
+    /// <summary>Opens a session on another node's server, with the same login that PostgreSQL's own programs use
+    /// there.</summary>
     /// <exception cref="DatabaseException">The server does not accept the session.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The attempt ends by itself.</exception>
     public static Task<DatabaseSession> OpenAsync(
@@ -46,7 +48,7 @@ internal sealed class DatabaseSession : ISqlSession
         CancellationToken cancellationToken
     ) => OpenAsync(address.Login, Database, owner, address.Tls, cancellationToken);
 
-    /// <summary>As the superuser of the local server.</summary>
+    /// <summary>Opens a session as the superuser of the local server.</summary>
     /// <exception cref="DatabaseException">The server does not accept the session.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The attempt ends by itself.</exception>
     public static Task<DatabaseSession> OpenAsync(
@@ -54,7 +56,7 @@ internal sealed class DatabaseSession : ISqlSession
         Account owner,
         CancellationToken cancellationToken,
         string database = Database
-    ) => OpenAsync(() => Local(server, owner), database, owner, tls: null, cancellationToken);
+    ) => OpenAsync(() => LocalLogin(server, owner), database, owner, tls: null, cancellationToken);
 
     /// <summary>Asks the local server for the end of its flushed WAL (<c>IDENTIFY_SYSTEM</c>). On a replica, it may
     /// leave out received WAL: see <see cref="ReplicaDetach"/>.</summary>
@@ -65,9 +67,9 @@ internal sealed class DatabaseSession : ISqlSession
         CancellationToken cancellationToken
     )
     {
-        var login = Local(server, owner);
+        var login = LocalLogin(server, owner);
         await using var connection = new PhysicalReplicationConnection(login.ConnectionString);
-        return await TryAsync(async () =>
+        return await TranslateErrorsAsync(async () =>
         {
             await await AccountThread.RunAsync(owner, () => connection.Open(cancellationToken));
             var system = await connection.IdentifySystem(cancellationToken);
@@ -88,7 +90,7 @@ internal sealed class DatabaseSession : ISqlSession
     {
         await _statement.WaitAsync(cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        var rows = TryAsync(() => RowsAsync(statement, values));
+        var rows = TranslateErrorsAsync(() => RowsAsync(statement, values));
         _statement = rows.ContinueWith(
             r => r.Exception,
             CancellationToken.None,
@@ -114,7 +116,7 @@ internal sealed class DatabaseSession : ISqlSession
         params string[] values
     ) => await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
 
-    /// <summary>Does not wait for a statement that was given up.</summary>
+    /// <summary>Closes the session. If an abandoned statement still runs, it closes later, in the background.</summary>
     public async ValueTask DisposeAsync()
     {
         var isIdle = _statement.IsCompleted;
@@ -191,14 +193,14 @@ internal sealed class DatabaseSession : ISqlSession
         {
             return new DatabaseSession(source, source.OpenConnection());
         }
-        catch (Exception e) when (IsOfServer(e))
+        catch (Exception e) when (IsServerError(e))
         {
             source.Dispose();
             throw new DatabaseException(refusal ?? TextOf(e), e);
         }
     }
 
-    private static NpgsqlConnectionStringBuilder Local(Postmaster server, Account owner) =>
+    private static NpgsqlConnectionStringBuilder LocalLogin(Postmaster server, Account owner) =>
         new()
         {
             Host =
@@ -211,24 +213,24 @@ internal sealed class DatabaseSession : ISqlSession
             Username = owner.Name,
         };
 
-    private static async Task<T> TryAsync<T>(Func<Task<T>> ask)
+    private static async Task<T> TranslateErrorsAsync<T>(Func<Task<T>> ask)
     {
         try
         {
             return await ask();
         }
-        catch (Exception e) when (IsOfServer(e))
+        catch (Exception e) when (IsServerError(e))
         {
             throw new DatabaseException(TextOf(e), e);
         }
     }
 
-    /// <summary>One line, without the remarks of the driver.</summary>
+    /// <summary>The error's message in one line, without Npgsql's additions.</summary>
     private static string TextOf(Exception e) =>
         (e is PostgresException refusal ? $"{refusal.SqlState}: {refusal.MessageText}" : e.Message).ReplaceLineEndings(
             " "
         );
 
-    private static bool IsOfServer(Exception e) =>
+    private static bool IsServerError(Exception e) =>
         e is NpgsqlException or SocketException or IOException or TimeoutException or InvalidOperationException;
 }

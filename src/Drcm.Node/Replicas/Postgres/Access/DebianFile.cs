@@ -2,11 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A file that <c>pg_ctlcluster</c> reads beside <c>postgresql.conf</c>, with the syntax of
+/// <summary>Parses a file that Debian's <c>pg_ctlcluster</c> reads beside <c>postgresql.conf</c>, with the syntax of
 /// <c>read_conf_file</c> in PgCommon.pm.</summary>
 internal sealed partial class DebianFile
 {
-    /// <summary>Has the file for clusters that lack it.</summary>
+    /// <summary>The directory with the default file for clusters that lack their own.</summary>
     private const string Common = "/etc/postgresql-common";
 
     /// <summary>PostgreSQL's limit for nested includes.</summary>
@@ -25,12 +25,12 @@ internal sealed partial class DebianFile
         Read(File.Exists(Place) ? Place : Path.Combine(Common, name), 0);
     }
 
-    /// <summary>Null: the cluster does not have the layout of Debian.</summary>
+    /// <summary>The path of the cluster's own file; null: the cluster does not have Debian's layout.</summary>
     public string? Place { get; }
 
     public Dictionary<string, string> Values { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Each as <c>FILE:LINE</c>.</summary>
+    /// <summary>The lines that cannot be parsed, each as <c>FILE:LINE</c>.</summary>
     public List<string> InvalidLines { get; } = [];
 
     private void Read(string path, int depth)

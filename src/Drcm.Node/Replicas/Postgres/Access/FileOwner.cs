@@ -4,8 +4,8 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>The account that owns a database. It can put a link in the place of any of its files, so drcm reads and
-/// writes them with the rights of that account, and not as root.</summary>
+/// <summary>Reads and writes a database's files with the rights of the account that owns them. Root's rights would be
+/// unsafe, because that account can replace any of its files with a symbolic link.</summary>
 internal static partial class FileOwner
 {
     /// <exception cref="DatabaseException">The file or the account does not exist.</exception>
@@ -20,6 +20,7 @@ internal static partial class FileOwner
     /// <summary>Gives the file to the account. Without root, it belongs to the right account already.</summary>
     public static void Give(string path, Account account) => _ = GiveUnfollowed(path, account.User, account.Group);
 
+    /// <summary>Runs file operations with the user and the groups of the account.</summary>
     /// <param name="work">Uses files only, and stays on this thread.</param>
     /// <exception cref="IOException">The work has failed, or the account may not do it.</exception>
     public static T Read<T>(this Account owner, Func<T> work)
@@ -75,7 +76,7 @@ internal static partial class FileOwner
     public static string TextOf(this Account owner, string path) =>
         BestEffort.Read(() => owner.Read(() => File.ReadAllText(path)), "");
 
-    /// <summary>Makes a folder for the account alone. What is above may belong to root.</summary>
+    /// <summary>Creates a folder that only the account can use. Its parent may belong to root.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
     public static void MakeFolder(this Account owner, string path)
     {
@@ -92,7 +93,7 @@ internal static partial class FileOwner
     [LibraryImport("libc", EntryPoint = "lchown", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int GiveUnfollowed(string path, uint user, uint group);
 
-    /// <summary>Only for the calling thread.</summary>
+    /// <summary>Sets the user for file access, for the calling thread only.</summary>
     /// <returns>The former user.</returns>
     [LibraryImport("libc", EntryPoint = "setfsuid")]
     private static partial uint SetFileUser(uint user);

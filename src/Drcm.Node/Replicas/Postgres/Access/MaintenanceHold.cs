@@ -1,7 +1,8 @@
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>In maintenance, a node leaves its server and its files to the administrator. A server that drcm has started
-/// goes on following the log, because commits and takeovers of the other nodes wait for it.</summary>
+/// <summary>Blocks starts and repairs of PostgreSQL in maintenance mode, when server and files are left to the
+/// administrator. A server that drcm has started still follows the cluster log, because commits and takeovers on the
+/// other nodes wait for it.</summary>
 internal sealed class MaintenanceHold
 {
     private volatile bool _isOn;
@@ -13,21 +14,22 @@ internal sealed class MaintenanceHold
         set => _isOn = value;
     }
 
-    /// <summary>drcm has stopped the server itself, or an operator has asked for a restart.</summary>
+    /// <summary>Whether a start is allowed despite maintenance: drcm has stopped the server itself, or an operator has
+    /// asked for a restart.</summary>
     public bool MayStart
     {
         get => _mayStart;
         set => _mayStart = value;
     }
 
-    /// <exception cref="DatabaseException">It is in maintenance.</exception>
+    /// <exception cref="DatabaseException">Maintenance forbids the start.</exception>
     public void RefuseStart()
     {
         if (IsOn && !MayStart)
             throw new DatabaseException("PostgreSQL is stopped, and stays so until the maintenance ends");
     }
 
-    /// <exception cref="DatabaseException">It is in maintenance.</exception>
+    /// <exception cref="DatabaseException">The database is in maintenance.</exception>
     public void RefuseChange()
     {
         if (IsOn)

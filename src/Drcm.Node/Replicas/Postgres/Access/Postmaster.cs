@@ -5,8 +5,8 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>The main process of a running server, as <c>postmaster.pid</c> describes it.</summary>
 /// <param name="Socket">Directory of its socket; empty: it has none.</param>
-/// <param name="IsPrimary">It has ended its recovery. Read without a session, which a server that hangs does not
-/// accept.</param>
+/// <param name="IsPrimary">The server has ended its recovery. Read from <c>pg_control</c>, because a hung server
+/// accepts no session.</param>
 internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimary)
 {
     private const int StateLine = 7;
@@ -15,18 +15,19 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     private const int AddressLine = 5;
 
     /// <summary>SIGUSR1, with which the processes of a server wake each other.</summary>
-    private const int Wake = 10;
+    private const int WakeSignal = 10;
 
     /// <summary>Programs that start PostgreSQL themselves.</summary>
     private static readonly string[] Managers = ["patroni", "pgautofailover", "stolon"];
 
-    /// <summary>It accepts sessions, and has not been told to stop.</summary>
+    /// <summary>The server accepts sessions, and has not been told to stop.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>It is a replica with <c>hot_standby = off</c>: only a promotion lets sessions in.</summary>
+    /// <summary>The server is a replica with <c>hot_standby = off</c>: it accepts sessions only after a
+    /// promotion.</summary>
     public bool IsCold { get; init; }
 
-    /// <summary>It has been told to stop. Its last checkpoint can take minutes.</summary>
+    /// <summary>The server has been told to stop. Its shutdown checkpoint can take minutes.</summary>
     public bool IsStopping { get; init; }
 
     /// <summary>The first of its <c>listen_addresses</c>; empty: it has no TCP port.</summary>
@@ -34,8 +35,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     public string SocketFile => $"{Socket}/.s.PGSQL.{Port}";
 
-    /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice
-    /// that.</summary>
+    /// <summary>Whether somebody has removed the socket file. Only a restart recreates it, and open sessions do not
+    /// notice the loss.</summary>
     public bool LacksSocket(DatabaseFiles files) =>
         IsReady && Socket.StartsWith('/') && !files.Owner.Read(() => File.Exists(SocketFile));
 
@@ -48,7 +49,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             lines.Length > SocketLine
             && int.TryParse(lines[0], out var id)
             && int.TryParse(lines[PortLine], out var port)
-            && IsAtWork(id, files.Data)
+            && IsServerProcess(id, files.Data)
             ? new Postmaster(id, port, SocketOf(files, lines[SocketLine]), ControlFile.Of(files).IsPrimary)
             {
                 IsReady = state is "ready",
@@ -59,7 +60,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             : null;
     }
 
-    /// <summary>A relative folder, as sites of Patroni have it, counts from the data directory.</summary>
+    /// <summary>Resolves the socket directory. A relative one, as in setups from Patroni, starts at the data
+    /// directory.</summary>
     private static string SocketOf(DatabaseFiles files, string folder) =>
         folder is [not ('/' or '@'), ..] ? Path.Combine(files.Data, folder) : folder;
 
@@ -85,7 +87,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     public static string FileOf(DatabaseFiles files) => Path.Combine(files.Data, "postmaster.pid");
 
-    /// <summary>Whether the postmaster has ended, but still has its number.</summary>
+    /// <summary>Whether the postmaster is a zombie: it has exited, but still has its process id.</summary>
     public static bool IsUnreaped(DatabaseFiles files) =>
         int.TryParse(files.Owner.TextOf(FileOf(files)).Split('\n')[0], out var id)
         && ProcessStat.Of(id) is { IsAlive: false };
@@ -95,21 +97,21 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     /// <summary>All processes of a server on that data directory.</summary>
     public static IEnumerable<int> Processes(string data) =>
-        ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, data)).Select(p => p.Id);
+        ProcessStat.All().Where(p => p.IsAlive && IsServerProcess(p.Id, data)).Select(p => p.Id);
 
-    /// <summary>Ends a process that the server has named, if it is one of the server.</summary>
+    /// <summary>Sends SIGTERM to a process that the server has named, if that process belongs to the server.</summary>
     public static void EndProcess(DatabaseFiles files, int id)
     {
-        if (IsAtWork(id, files.Data))
+        if (IsServerProcess(id, files.Data))
             _ = Posix.Kill(id, Posix.SigTerm);
     }
 
-    /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no
-    /// view.</summary>
+    /// <summary>Wakes the archiver, which would sleep for a minute after three failures. Finds it by its process title,
+    /// because PostgreSQL 13 shows it in no view.</summary>
     public static void WakeArchiver(DatabaseFiles files)
     {
         foreach (var id in Named(files, "archiver"))
-            _ = Posix.Kill(id, Wake);
+            _ = Posix.Kill(id, WakeSignal);
     }
 
     /// <summary>The processes of the server that have this task in their title.</summary>
@@ -122,10 +124,10 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     private static string TitleOf(int id) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").TrimEnd('\0', ' ');
 
-    /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the
-    /// data directory, by whatever path. The name comes first, because the directory of another program may be on a
-    /// server that hangs.</summary>
-    private static bool IsAtWork(int id, string data) =>
+    /// <summary>Whether a process belongs to the server on this data directory; after a crash, <c>postmaster.pid</c>
+    /// may name another program. Each PostgreSQL process has the data directory as its working directory, by whatever
+    /// path. The name is checked first, because another program's directory may be on a hung file server.</summary>
+    private static bool IsServerProcess(int id, string data) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "") is "postgres" or "postmaster"
         && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(data)) == true;
 }

@@ -3,10 +3,11 @@ using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>How the other nodes reach a server, to copy its data and to receive its WAL.</summary>
+/// <summary>The address and login with which other nodes reach a server, for base backups and streaming
+/// replication.</summary>
 /// <param name="Host">Address, or the directory of a socket.</param>
 /// <param name="User">Role with the attribute REPLICATION.</param>
-/// <param name="Password">Empty: it needs none.</param>
+/// <param name="Password">Empty: the role needs none.</param>
 internal sealed record PrimaryAddress(string Host, int Port, string User, string Password)
 {
     /// <summary>The role that drcm creates on each primary for the other nodes.</summary>
@@ -26,16 +27,20 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
 
     /// <summary>The content of a <c>passfile</c>.</summary>
     public string PasswordLine =>
-        $"*:*:*:*:{Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)}\n";
+        "*:*:*:*:"
+        + Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)
+        + "\n";
 
-    /// <summary>For <c>primary_conninfo</c>, which PostgreSQL logs, and shows to roles that monitor it.</summary>
+    /// <summary>The connection string for <c>primary_conninfo</c>. It has no password, because PostgreSQL logs it and
+    /// shows it to monitoring roles.</summary>
     /// <param name="name">Shown by the primary as <c>application_name</c>.</param>
     /// <param name="passwords">A file with <see cref="PasswordLine"/>.</param>
     public string ConnInfo(string name, string passwords = "") =>
         // Only the process that copies logical slots uses the database.
         $"{PublicInfo(name)} dbname=postgres{(Password.Length > 0 ? $" passfile={Quote(passwords)}" : "")}";
 
-    /// <summary>For the arguments of a program, which every user of the host can see.</summary>
+    /// <summary>A connection string without secrets, for a program's arguments, which every user of the host can
+    /// see.</summary>
     public string PublicInfo(string name) =>
         $"host={Quote(ShownHost)} port={Port} user={Quote(User)} application_name={Quote(name)} "
         + $"connect_timeout={ConnectSeconds}"

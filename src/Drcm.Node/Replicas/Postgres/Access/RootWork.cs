@@ -4,18 +4,18 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>What root does for the account of a database, in folders that the account cannot write. The account can
-/// put a link into any path that it controls. So all work is done in an open folder, and the owner is tested there.
-/// </summary>
+/// <summary>File operations that root does for a database's account, in folders that the account cannot write. The
+/// account can put a symbolic link into any path that it controls. So each operation goes through an open descriptor of
+/// the folder, and ownership is checked there.</summary>
 internal static class RootWork
 {
-    /// <summary>The kernel's own limit.</summary>
+    /// <summary>The most symbolic links to follow, as in the kernel.</summary>
     private const int LinksMax = 40;
 
-    /// <summary>Renames or deletes something that belongs to the account. Who could exchange it in the open folder
-    /// after the test could also rename it without root.</summary>
+    /// <summary>Runs a rename or deletion after checking that the entry belongs to the account. The race is harmless:
+    /// anyone who could swap the entry after the check could also rename it without root.</summary>
     /// <param name="work">Receives a path that leads through the open folder.</param>
-    /// <exception cref="IOException">It belongs to somebody else, or the work has failed.</exception>
+    /// <exception cref="IOException">The entry belongs to somebody else, or the work has failed.</exception>
     public static void WithOwned(this Account owner, string path, Action<string> work) =>
         InOpen(FileFacts.RealPath(Path.GetDirectoryName(path)!), path, open =>
         {
@@ -25,8 +25,8 @@ internal static class RootWork
             work(open);
         });
 
-    /// <summary>Makes something at a path, or gives it away. Only root's own links may lead there. Missing folders
-    /// above it are made for root.</summary>
+    /// <summary>Runs work that creates an entry at a path, or changes its owner. Only root's own links may lead there.
+    /// Missing parent folders are created, and belong to root.</summary>
     /// <param name="work">Receives a path that leads through the open folder.</param>
     /// <exception cref="IOException">A link of another account leads there, or the work has failed.</exception>
     public static void At(string path, Action<string> work)

@@ -1,9 +1,9 @@
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A session on a primary that has too many clients. Their commits may wait for the very replica that asks, so
-/// none would ever leave. A connection with <c>replication=database</c> runs SQL, and counts against
-/// <c>max_wal_senders</c> instead. It allows only the simple protocol, which Npgsql lacks, so each statement is a call
-/// of <c>psql</c>.</summary>
+/// <summary>A fallback SQL session through a WAL sender, for a primary that has reached <c>max_connections</c>. Its
+/// clients' commits may wait for the very replica that asks, so no connection would ever become free. A connection with
+/// <c>replication=database</c> runs SQL, and counts against <c>max_wal_senders</c> instead. It allows only the simple
+/// protocol, which Npgsql lacks, so each statement is a call of <c>psql</c>.</summary>
 internal sealed class SenderSession : ISqlSession
 {
     /// <summary>Separates the rows from warnings, which come first.</summary>
@@ -13,7 +13,7 @@ internal sealed class SenderSession : ISqlSession
         RowEnd = "\u001e",
         FieldEnd = "\u001f";
 
-    /// <summary>Adding up the files of a large database.</summary>
+    /// <summary>Timeout of a statement, long enough to add up the file sizes of a large database.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     private readonly PrimaryAddress _primary;
@@ -23,7 +23,7 @@ internal sealed class SenderSession : ISqlSession
     private SenderSession(PrimaryAddress primary, DatabaseFiles files, DatabaseException refusal) =>
         (_primary, _files, _refusal) = (primary, files, refusal);
 
-    /// <summary>Opens an ordinary session if the primary has room for one.</summary>
+    /// <summary>Opens an ordinary session, or falls back to a WAL sender if the primary has too many clients.</summary>
     /// <exception cref="DatabaseException">The primary refuses for another reason, or does not answer.</exception>
     public static async Task<ISqlSession> OpenIfFullAsync(
         PrimaryAddress primary,
@@ -41,7 +41,7 @@ internal sealed class SenderSession : ISqlSession
         }
     }
 
-    /// <remarks>Each failure <see cref="DatabaseException.IsFull"/>.</remarks>
+    /// <remarks>Each failure has <see cref="DatabaseException.IsFull"/> set.</remarks>
     public async Task<List<string?[]>> AskAsync(
         string statement,
         CancellationToken cancellationToken,
@@ -95,7 +95,7 @@ internal sealed class SenderSession : ISqlSession
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>The last row ends with a line break.</summary>
+    /// <summary>Splits the output of <c>psql</c> into rows and fields, without its final line break.</summary>
     private static List<string?[]> Parse(string rows) =>
         rows.Length == 0
             ? []

@@ -2,19 +2,21 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A link in <c>pg_tblspc</c>. Each copy that drcm makes has a folder of its own in the location that the
-/// administrator has chosen, so the exchange of the data directory switches all tablespaces at once.</summary>
-/// <param name="Link">Its path, whose name is the number of the tablespace.</param>
-/// <param name="Location">Where it leads, as an absolute path.</param>
+/// <summary>A tablespace's symbolic link in <c>pg_tblspc</c>. Each base backup by drcm gets its own folder in the
+/// location that the administrator has chosen, so swapping the data directory switches all tablespaces at
+/// once.</summary>
+/// <param name="Link">The link's path, whose last part is the OID of the tablespace.</param>
+/// <param name="Location">The link's target, as an absolute path.</param>
 internal sealed partial record TablespaceLink(string Link, string Location)
 {
-    /// <summary>Begins the name of such a folder.</summary>
+    /// <summary>Name prefix of the folders that drcm creates in a tablespace's location.</summary>
     public const string OwnPrefix = "drcm.";
 
-    /// <summary><c>DROP TABLESPACE</c> removes the files just before the link.</summary>
+    /// <summary>How long a link may lack its files before that counts as a problem: <c>DROP TABLESPACE</c> removes the
+    /// files just before the link.</summary>
     public static readonly TimeSpan DropTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>Empty if the folder cannot be read.</summary>
+    /// <summary>The tablespace links of a data directory; empty if <c>pg_tblspc</c> cannot be read.</summary>
     public static TablespaceLink[] In(string data) =>
         BestEffort.Read<TablespaceLink[]>(
             () =>
@@ -32,7 +34,8 @@ internal sealed partial record TablespaceLink(string Link, string Location)
     public static string PlaceOf(string location) =>
         OwnName().IsMatch(Path.GetFileName(location)) ? Path.GetDirectoryName(location)! : location;
 
-    /// <summary>PostgreSQL would start and be promoted without a tablespace, and only its tables would fail.</summary>
+    /// <summary>Checks that each tablespace has its files. PostgreSQL would start and be promoted without a tablespace,
+    /// and only the tables in it would fail.</summary>
     /// <returns>What is missing, with the remedy; null: each link leads to its files.</returns>
     public static string? WhyLacking(DatabaseFiles files) =>
         In(files.Data).FirstOrDefault(link => link.TablesOf(files) is null) is { } lacking

@@ -11,8 +11,8 @@ internal sealed unsafe partial class ThreadGroups : IDisposable
 {
     private const int GroupsMax = 1024;
 
-    /// <summary>A directory service may be slow, and a takeover cannot wait for it. New groups count after a restart of
-    /// the daemon.</summary>
+    /// <summary>Cache of each account's groups: a directory service may be slow, and a takeover cannot wait for it. New
+    /// groups count after a restart of the daemon.</summary>
     private static readonly ConcurrentDictionary<Account, uint[]> Known = [];
 
     private readonly uint[]? _former;

@@ -5,9 +5,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>What a node demands of the server of another one, in PostgreSQL's programs and in its own sessions.
-/// </summary>
-/// <param name="Mode">More than <see cref="ReplicationTls.Prefer"/>.</param>
+/// <summary>The TLS requirements (<c>replication_tls</c>) for connections to another node's server. They apply to
+/// PostgreSQL's programs and to drcm's own sessions.</summary>
+/// <param name="Mode">Stricter than <see cref="ReplicationTls.Prefer"/>.</param>
 /// <param name="Authorities">See <see cref="DatabaseDefinition.TlsAuthorities"/>.</param>
 /// <param name="Name">Host name of the other node.</param>
 internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string Name)
@@ -24,7 +24,7 @@ internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string
 
     public bool Verifies => Mode >= ReplicationTls.VerifyCa;
 
-    /// <returns>Null: the row demands nothing.</returns>
+    /// <returns>Null: the database's configuration does not require TLS.</returns>
     public static TlsDemand? Of(DatabaseDefinition row, string name) =>
         row.Tls == ReplicationTls.Prefer ? null : new(row.Tls, row.TlsAuthorities, name);
 
