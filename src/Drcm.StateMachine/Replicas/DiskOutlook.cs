@@ -2,7 +2,7 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Replicas;
 
-/// <summary>A DRBD resource as a node sees it: for people, metrics and alerts.</summary>
+/// <summary>The health of a DRBD resource, for status, metrics and alerts.</summary>
 /// <param name="Slot">The file system on it.</param>
 /// <param name="Owner">The node that has the file system; null: none.</param>
 /// <param name="Copies">The nodes of the file system, in order of preference.</param>
@@ -15,11 +15,12 @@ public sealed record DiskOutlook(string Disk, SlotId Slot, NodeId? Owner, Immuta
     /// null: there is none.</summary>
     public NodeId? Heir { get; init; }
 
-    /// <summary>Both copies were written while they were apart: facts for the choice, and the commands that keep one
-    /// copy. Null: they were not.</summary>
+    /// <summary>The description of a split brain: facts for the operator's choice, and the commands that keep one copy.
+    /// Null: there is none.</summary>
     public string? SplitBrain { get; init; }
 }
 
+/// <summary>The state of one node's copy of a DRBD resource.</summary>
 /// <param name="Report">Null: the node is down, or the resource is not up there.</param>
 /// <param name="IsOutdated">The log says that the copy may lack writes.</param>
 /// <param name="WhyNot">Why the node may not take over, as a clause; null: it may, or it is the owner.</param>

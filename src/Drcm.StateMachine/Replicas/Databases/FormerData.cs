@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>What drcm knows about data that it replaces, and so what becomes of them.</summary>
+/// <summary>What becomes of a replica's data when drcm rewinds or replaces them, and why.</summary>
 /// <param name="Why">A clause for events and the status: the reason or the evidence.</param>
 public sealed record FormerData(DataFate Fate, string Why)
 {
@@ -11,16 +11,17 @@ public sealed record FormerData(DataFate Fate, string Why)
 
 public enum DataFate
 {
-    /// <summary>They may exist only here. No timer deletes them.</summary>
+    /// <summary>The data may exist only here. No timer deletes them.</summary>
     SetAside,
 
-    /// <summary>They are of this database, and the primary has each acknowledged commit. They stay for some days.
-    /// </summary>
+    /// <summary>The data are of this database, and the primary has each acknowledged commit. They stay for some
+    /// days.</summary>
     Retired,
 
-    /// <summary>They are an older state of the primary's. They are deleted when the new copy receives WAL.</summary>
+    /// <summary>The data are an older state of the primary's. They are deleted when the new replica receives
+    /// WAL.</summary>
     Older,
 
-    /// <summary>An empty cluster, which is no site's data. It is deleted at the same time.</summary>
+    /// <summary>An empty cluster without user data. It is deleted when the new replica receives WAL.</summary>
     Unused,
 }

@@ -2,17 +2,16 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>A copy for forecasts: it does at once what the log demands, and a replica has all rows, unless it is still
-/// being copied.</summary>
+/// <summary>Predicts a replica's reports, for forecasts. The predicted replica obeys each order at once, and has all
+/// commits unless its base backup is still running.</summary>
 public static class PredictedReplica
 {
-    /// <summary>Beyond every real position.</summary>
+    /// <summary>A WAL position beyond every real one.</summary>
     private const long AllWal = long.MaxValue / 2;
 
-    /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has
-    /// all WAL, however far behind the target's last report was. Its own last report may be older than those of its
-    /// replicas.
-    /// </summary>
+    /// <summary>Like <see cref="After"/>, for a report of a running cluster: the primary and the target of a switchover
+    /// count as having all WAL. A switchover waits for that, whatever lag the target last reported. The primary's last
+    /// report may be older than those of its replicas.</summary>
     public static ReplicaReport AfterCatchingUp(ReplicaReport own, DatabaseState? database, NodeId node)
     {
         var after = After(own, database, node);
@@ -23,7 +22,7 @@ public static class PredictedReplica
         return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };
     }
 
-    /// <summary>What the copy reports after it has obeyed.</summary>
+    /// <summary>The report of the replica after it has carried out its order.</summary>
     /// <param name="own">Its last report.</param>
     public static ReplicaReport After(ReplicaReport own, DatabaseState? database, NodeId node)
     {

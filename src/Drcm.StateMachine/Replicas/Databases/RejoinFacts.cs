@@ -27,11 +27,11 @@ public sealed record RejoinFacts
     /// <summary>The rewind was made for the promotion that the order names.</summary>
     public bool IsRewoundForOrder { get; init; }
 
-    /// <summary>The data count for nothing: an operator has given up rows that they may have, or they have left the
+    /// <summary>The data count for nothing: an operator has given up commits that they may have, or they have left the
     /// history and no operator has chosen them.</summary>
     public bool IsGivenUp { get; init; }
 
-    /// <summary>The data have a history of their own (rule 9).</summary>
+    /// <summary>The data have a history that the promotions in the replicated log do not explain (rule 9).</summary>
     public bool IsStray { get; init; }
 
     /// <summary>Somebody has run the data as a primary.</summary>

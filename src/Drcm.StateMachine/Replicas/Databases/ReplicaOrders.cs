@@ -2,13 +2,13 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>Derives a node's order from the state that it has applied. Pure: the same state and copy give the same
-/// order.</summary>
+/// <summary>Derives what a node's database server has to do (follow, detach, promote, serve, switch over or stop) from
+/// the replicated state. Pure: the same state and report give the same order.</summary>
 public static class ReplicaOrders
 {
     /// <param name="database">Null: cm.cfg no longer has it. While a new database is configured and the log has no
     /// record of it yet, nothing is ordered: its PostgreSQL may be in use.</param>
-    /// <param name="own">The node's present report about its copy.</param>
+    /// <param name="own">The node's present report about its replica.</param>
     public static ReplicaOrder Of(DatabaseState? database, NodeId self, ReplicaReport own) =>
         database is null
             ? new StopReplica(LogIndex.None)
@@ -34,7 +34,7 @@ public static class ReplicaOrders
             return new DetachReplica(last.At);
         if (own.Used != last.At)
             return new Promote(last.At, database.List);
-        // After a crash, it waits for a promotion of its own (rule 1).
+        // After a crash, the primary waits for a new promotion (rule 1).
         if (own.Role is not (ReplicaRole.Primary or ReplicaRole.Promoting))
             return new DetachReplica(last.At);
         return database.Move is { } move

@@ -22,8 +22,8 @@ public enum CopyVerdict
     Touched,
 }
 
-/// <summary>Decides whether a push has to keep what it deletes or overwrites. It has to, unless the receiving copy is
-/// shown to be an older state of the source.</summary>
+/// <summary>Decides whether a push (an rsync of a replicated directory) has to set aside the files that it deletes or
+/// overwrites. It has to, unless the receiving copy is shown to be an older state of the source.</summary>
 public static class AsideRule
 {
     /// <summary>Part of the name of each folder with files that were set aside.</summary>

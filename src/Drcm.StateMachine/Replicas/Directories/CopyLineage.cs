@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>Whose writes a node's copy of a directory contains: the fencing tokens under which they were made, oldest
-/// first. A token has one owner, so two copies with the same newest token have the same past.</summary>
+/// <summary>The history of a node's copy of a directory: the fencing tokens under which it was written, oldest first. A
+/// token has one owner, so two copies with the same newest token have the same past.</summary>
 public sealed class CopyLineage
 {
     /// <summary>Number of tokens kept; an older copy is refused instead of overwritten.</summary>
@@ -9,7 +9,7 @@ public sealed class CopyLineage
 
     private CopyLineage(ImmutableArray<LogIndex> tokens) => Tokens = tokens;
 
-    /// <summary>Nobody has written to the copy yet.</summary>
+    /// <summary>The lineage of a copy that nobody has written to yet.</summary>
     public static CopyLineage None { get; } = new([]);
 
     /// <summary>The tokens in ascending order.</summary>

@@ -29,7 +29,7 @@ public sealed record DirectoryFacts(string Place, string Mount, long Now, bool I
 /// has to be on disk before the push that it describes begins (docs/internals/replicas.md, Directories).</summary>
 public sealed record CopyRecord
 {
-    /// <summary>The record knows nothing of writes under a later token.</summary>
+    /// <summary>The fencing token of the last push. The record knows nothing of writes under a later token.</summary>
     public LogIndex Token { get; init; }
 
     public CopyStage Stage { get; init; }
@@ -37,8 +37,8 @@ public sealed record CopyRecord
     /// <summary>The copy has nothing newer than this version; null: it may have files that no other node has.</summary>
     public CopyVersion? AtMost { get; init; }
 
-    /// <summary>The copy descends from these versions, the oldest first. It counts only on <see cref="Mount"/>.
-    /// </summary>
+    /// <summary>The versions from which the copy descends, the oldest first. They count only while <see cref="Mount"/>
+    /// is unchanged.</summary>
     public ImmutableArray<CopyVersion> AtLeast { get; init; } = [];
 
     /// <summary>The <see cref="AtLeast"/> of the push that has begun.</summary>
@@ -60,8 +60,8 @@ public sealed record CopyRecord
         return lineage.Newest > Token || AtMost is null || Stage == CopyStage.Stopped;
     }
 
-    /// <summary>The owner begins a push, which offers <see cref="AtLeast"/>. All last pushes carry one version.
-    /// </summary>
+    /// <summary>The record when the owner begins a push, which offers <see cref="AtLeast"/>. All pushes after a stop
+    /// carry the same version.</summary>
     /// <param name="newRun">A name that no run has had.</param>
     public CopyRecord Pushing(LogIndex token, DirectoryFacts facts, string newRun)
     {
@@ -82,8 +82,8 @@ public sealed record CopyRecord
         };
     }
 
-    /// <summary>The resource has stopped in order. The copy has its final version, which the last push carries.
-    /// </summary>
+    /// <summary>The record after the resource has stopped cleanly. The copy has its final version, which the last push
+    /// carries.</summary>
     public CopyRecord Stopping(LogIndex token, DirectoryFacts facts, string newRun) =>
         Pushing(token, facts, newRun) is { Stage: CopyStage.Writing } last
             ? last with
@@ -94,13 +94,14 @@ public sealed record CopyRecord
             }
             : this;
 
-    /// <summary>The owner has found its directory missing or empty. What comes back may be other files.</summary>
+    /// <summary>The record after the owner has found its directory missing or empty. Files that appear later may be
+    /// other ones.</summary>
     public CopyRecord Missing() => AtLeast.IsEmpty ? this : this with { AtLeast = [] };
 
-    /// <summary>A push of the owner is complete.</summary>
+    /// <summary>The owner's record after a complete push.</summary>
     public CopyRecord Pushed() => Stage == CopyStage.Stopped ? this with { Stage = CopyStage.HandedOver } : this;
 
-    /// <summary>A push to this copy begins.</summary>
+    /// <summary>The receiver's record when a push begins.</summary>
     public CopyRecord Receiving(
         LogIndex token,
         ImmutableArray<CopyVersion> offered,
@@ -121,7 +122,7 @@ public sealed record CopyRecord
         };
     }
 
-    /// <summary>The push that has begun under this token is complete.</summary>
+    /// <summary>The receiver's record when the push that has begun under this token is complete.</summary>
     /// <returns>Null: none has begun.</returns>
     public CopyRecord? Received(LogIndex token, DirectoryFacts facts)
     {
@@ -147,7 +148,8 @@ public sealed record CopyRecord
                 + $"{Place}\n{Mount}\n{QuietSince}\n"
         );
 
-    /// <summary>Further lines are ignored. A damaged text gives a record that vouches for nothing.</summary>
+    /// <summary>Reads a stored record. Further lines are ignored. A damaged text gives a record that vouches for
+    /// nothing.</summary>
     public static CopyRecord Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -1,8 +1,8 @@
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>Whether one copy may overwrite another: only if its history includes the history of the other copy. So a
-/// node that lacks the changes of an owner never overwrites them. Changes after the last complete push are
-/// unknown.</summary>
+/// <summary>Decides whether one node's copy of a directory may overwrite another: only if its history includes that of
+/// the other copy. So a node that lacks the changes of an owner never overwrites them. Changes after the last complete
+/// push are unknown.</summary>
 public static class CopyRule
 {
     /// <param name="source">History of the pushing node's copy, including its present token.</param>

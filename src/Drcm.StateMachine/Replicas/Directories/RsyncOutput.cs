@@ -14,7 +14,7 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
     /// <summary>Exit code if some files or attributes were not transferred.</summary>
     private const int Partial = 23;
 
-    /// <summary>A file takes up to one block more than its size.</summary>
+    /// <summary>The assumed size of a disk block. A file takes up to one block more than its size.</summary>
     private const int BlockBytes = 4096;
 
     /// <summary>Room that these files need on a disk.</summary>
@@ -47,7 +47,7 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
         : refused == FileExtras.Attributes ? $"{to} cannot store extended attributes; use a file system that has them"
         : "";
 
-    /// <summary>Never fails: a number that is missing counts as 0.</summary>
+    /// <summary>Parses the statistics. It never fails: a missing number counts as 0.</summary>
     public static RsyncOutput Read(string output)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -75,8 +75,8 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
         }
     }
 
-    /// <summary>Cause and remedy. The text has nothing that differs from run to run, because it becomes an event only
-    /// when it changes.</summary>
+    /// <summary>The cause of a failed push, with the remedy. The text has nothing that differs from run to run, because
+    /// it becomes an event only when it changes.</summary>
     /// <param name="exitCode">Exit code of an rsync run that was not complete.</param>
     /// <param name="to"><c>user@address</c>.</param>
     public static string Explain(int? exitCode, string output, string to, string directory)

@@ -17,7 +17,8 @@ public enum FileExtras
 /// <param name="Aside">Folder there that keeps what the push deletes or overwrites; empty: nothing is kept.</param>
 public sealed record RsyncTarget(string Address, string Lock, string Aside = "");
 
-/// <summary>The arguments of one push: rsync over ssh, without any prompt.</summary>
+/// <summary>Builds the command lines that push a replicated directory to another node: rsync over ssh, without any
+/// prompt.</summary>
 public static class RsyncWords
 {
     /// <summary>Output of the receiving node when another push holds its lock. The exit code does not always arrive,
@@ -33,9 +34,10 @@ public static class RsyncWords
         "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o "
             + "ServerAliveCountMax=3";
 
-    /// <summary>Its arguments are ssh, the host, the command there, and the rsync that lists names. The command gets
-    /// them as bytes: rsync prints an unusual one as <c>\#ooo</c>, and skips a name that begins like a comment. A
-    /// folder that cannot be read (23) is not written to.</summary>
+    /// <summary>A shell script that pipes a list of file names into a command on the other node. Its arguments are ssh,
+    /// the host, the command there, and the rsync that lists names. The command gets them as bytes: rsync prints an
+    /// unusual one as <c>\#ooo</c>, and skips a name that begins like a comment. A folder that cannot be read (23) is
+    /// not written to.</summary>
     private const string Relay = """
         ssh=$1 host=$2 command=$3; shift 3
         names=$("$@") || [ $? = 23 ] || exit
@@ -44,7 +46,7 @@ public static class RsyncWords
         """;
 
     /// <summary>Seconds without any data after which rsync gives up.</summary>
-    private const int SilenceSeconds = 60;
+    private const int TimeoutSeconds = 60;
 
     public static ImmutableArray<string> Of(
         ReplicationDefinition row,
@@ -75,8 +77,8 @@ public static class RsyncWords
         ];
     }
 
-    /// <summary>Counts the files on the other node that a push would set aside. These are the files that a copy in the
-    /// opposite direction would transfer. Nothing is changed.</summary>
+    /// <summary>The command that counts the files on the other node that a push would set aside. It is a dry run in the
+    /// opposite direction, and changes nothing.</summary>
     public static ImmutableArray<string> Measuring(ReplicationDefinition row, RsyncTarget target)
     {
         ArgumentNullException.ThrowIfNull(row);
@@ -84,9 +86,9 @@ public static class RsyncWords
         return ["rsync", "--dry-run", "--force", .. Common(row, target), Remote(row, target), Local(row)];
     }
 
-    /// <summary>Gives each file of the other node that still differs after a push a second name in the folder for what
-    /// is set aside. A later push may bring other files with those names, also ones that were written meanwhile.
-    /// </summary>
+    /// <summary>The command that hard-links each file of the other node that still differs after a push into
+    /// <see cref="RsyncTarget.Aside"/>. A later push may bring other files with those names, also ones that were
+    /// written meanwhile.</summary>
     public static ImmutableArray<string> KeepingLeftovers(ReplicationDefinition row, RsyncTarget target)
     {
         var listing = Measuring(row, target).Insert(1, "--out-format=keep %n");
@@ -102,7 +104,7 @@ public static class RsyncWords
             "--stats",
             "--no-h",
             "--protect-args",
-            $"--timeout={SilenceSeconds}",
+            $"--timeout={TimeoutSeconds}",
             // With whole seconds, a change of the same size just after a push would never be copied.
             "--modify-window=-1",
             $"--exclude=*{AsideRule.Mark}*/",

@@ -2,7 +2,7 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Replicas.Drbd;
 
-/// <summary>Why no node may use the copy of a DRBD resource on this host, with the remedy.</summary>
+/// <summary>Explains why this host's copy of a DRBD resource must not be used, with the remedy.</summary>
 public static class CopyFault
 {
     /// <param name="seen">Null: the resource is not up.</param>
@@ -25,7 +25,8 @@ public static class CopyFault
             _ => DiskReport.FaultOf(disk, seen.Disk),
         };
 
-    /// <summary>The log can call only the copy of a listed node outdated, so the handler gets no answer.</summary>
+    /// <summary>The fault of frozen writes whose lost peer is not in cm.cfg. The log can mark only the copy of a listed
+    /// node as outdated, so DRBD's fence-peer handler gets no answer.</summary>
     internal static string WithoutPeer(string disk) =>
         $"writes to {disk} wait, because its lost peer is no backup node in cm.cfg; list that node again";
 }

@@ -4,15 +4,16 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Replicas.Drbd;
 
-/// <summary>What a node tells the leader after each look at one DRBD resource (docs/internals/drbd.md).</summary>
+/// <summary>Turns each poll of one DRBD resource into reports for the leader: which copies are current or outdated, and
+/// whether the owner is lost. It also decides when frozen writes may continue (docs/internals/drbd.md).</summary>
 public sealed class DiskWatch(NodeId self, string disk)
 {
-    /// <summary>Periodic looks after which the handler counts as dead. It answers within a second if there is a
-    /// leader.</summary>
-    private const int HandlerLooks = 10;
+    /// <summary>Periodic polls with frozen writes after which DRBD's fence-peer handler counts as dead. The handler
+    /// answers within a second if there is a leader.</summary>
+    private const int HandlerPolls = 10;
 
-    /// <summary>Looks in a row without an answer after which the former answer no longer counts.</summary>
-    private const int SilentLooks = 2;
+    /// <summary>Consecutive polls without an answer after which the former answer no longer counts.</summary>
+    private const int SilentPolls = 2;
 
     private int _frozenFor;
     private int _silentFor;
@@ -20,7 +21,7 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <summary>The resource was down, and has had neither a disk nor a peer since.</summary>
     private bool _isComingUp;
 
-    /// <summary>Version of the log at the first look that found the writes frozen.</summary>
+    /// <summary>Version of the log at the first poll that found the writes frozen.</summary>
     private LogIndex _frozenAt;
 
     /// <summary>The newest complete answer of DRBD; null: the resource is not up.</summary>
@@ -32,10 +33,11 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <summary>The handler is dead, and the log lets the frozen writes continue.</summary>
     public bool MayThaw { get; private set; }
 
-    /// <param name="state">Read before the look: what DRBD says must be newer than the entry that it ends.</param>
+    /// <summary>Takes the result of one poll, and returns the reports for the leader.</summary>
+    /// <param name="state">Read before the poll: what DRBD says must be newer than the entry that it ends.</param>
     /// <param name="id">The file system on the disk.</param>
     /// <param name="isLeading">This node leads the log. Any other leader hears the owner itself.</param>
-    /// <param name="isDue">False: an event of DRBD has caused this look, so no time may have passed since the last
+    /// <param name="isDue">False: an event of DRBD has caused this poll, so no time may have passed since the last
     /// one.</param>
     public ImmutableArray<ReportDisk> See(
         ClusterState state,
@@ -55,10 +57,10 @@ public sealed class DiskWatch(NodeId self, string disk)
         if (seen is not { Disk: "" })
             Seen = seen;
         Fault =
-            _silentFor >= SilentLooks
+            _silentFor >= SilentPolls
                 ? $"DRBD does not answer about {disk}; see what the kernel says: dmesg"
                 : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(IsOut));
-        // While DRBD is busy, it may name the resource without its disk. The former look is older than the log, so it
+        // While DRBD is busy, it may name the resource without its disk. The former poll is older than the log, so it
         // proves nothing.
         if (seen is { Disk: "" })
             return [];
@@ -73,15 +75,15 @@ public sealed class DiskWatch(NodeId self, string disk)
             Fault = CopyFault.WithoutPeer(disk);
         if (seen is null || slot is null)
             return [];
-        var look = new OwnDisk(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
+        var poll = new OwnDisk(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
         if (slot.Owner != self)
             return
             [
-                .. Current(look),
-                .. isLeading ? Lost(look) : [],
-                .. state.Level >= FeatureLevel.Fourth ? BesideOwner(look) : [],
+                .. Current(poll),
+                .. isLeading ? Lost(poll) : [],
+                .. state.Level >= FeatureLevel.Fourth ? BesideOwner(poll) : [],
             ];
-        return [.. Thaw(look), .. seen.IsPrimary ? Current(look) : [], .. Behind(look, state.Level)];
+        return [.. Thaw(poll), .. seen.IsPrimary ? Current(poll) : [], .. Behind(poll, state.Level)];
 
         // An owner goes on saying that it is StandAlone: nothing keeps it from what it has.
         bool IsOut(NodeDefinition other) =>
@@ -89,80 +91,83 @@ public sealed class DiskWatch(NodeId self, string disk)
             || (slot?.IsPlaced == false && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other.Id) == true);
     }
 
-    /// <summary>A host knows whether its peer has what it has written alone. It does not know the reverse, because DRBD
-    /// notices a lost connection late.</summary>
-    private IEnumerable<ReportDisk> Current(OwnDisk look)
+    /// <summary>Reports outdated copies that are up to date again. A host knows whether its peer has what it has
+    /// written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>
+    private IEnumerable<ReportDisk> Current(OwnDisk poll)
     {
-        var (known, seen) = (look.Known, look.Seen);
-        var isWriter = look.Slot.Owner == self && seen.IsPrimary;
+        var (known, seen) = (poll.Known, poll.Seen);
+        var isWriter = poll.Slot.Owner == self && seen.IsPrimary;
         // An owner from before a doubt may have been replaced in another history.
         if (
             isWriter
             && seen.Disk == DrbdState.UpToDate
-            && look.Slot.Token > known.DoubtAt
+            && poll.Slot.Token > known.DoubtAt
             && known.IsSeenOutdated(self)
         )
-            yield return Report(look, DiskNews.Current, self, known.Outdated[self]);
+            yield return Report(poll, DiskNews.Current, self, known.Outdated[self]);
         // Without a disk of its own, DRBD has not compared the copies. With more than two, a third host may have
         // written.
-        if (seen.Disk is not (DrbdState.UpToDate or DrbdState.Inconsistent) || !(isWriter || look.Others.Length == 1))
+        if (seen.Disk is not (DrbdState.UpToDate or DrbdState.Inconsistent) || !(isWriter || poll.Others.Length == 1))
             yield break;
-        foreach (var node in look.Others)
+        foreach (var node in poll.Others)
         {
             if (known.Outdated.TryGetValue(node.Id, out var at) && PeerOf(seen, node) is { IsCurrent: true })
-                yield return Report(look, DiskNews.Current, node.Id, at);
+                yield return Report(poll, DiskNews.Current, node.Id, at);
         }
     }
 
-    /// <summary>DRBD calls no handler when a disk detaches, or when a secondary stops in order.</summary>
-    private IEnumerable<ReportDisk> Behind(OwnDisk look, int level)
+    /// <summary>On the owner: reports copies that miss writes. DRBD calls no handler when a disk detaches, or when a
+    /// secondary stops in order.</summary>
+    private IEnumerable<ReportDisk> Behind(OwnDisk poll, int level)
     {
-        var (known, seen, token) = (look.Known, look.Seen, look.Slot.Token);
+        var (known, seen, token) = (poll.Known, poll.Seen, poll.Slot.Token);
         var isNew = level >= FeatureLevel.Fourth;
         if (isNew && !_isComingUp && DrbdState.MissesWrites(seen.Disk) && !known.IsSeenOutdated(self))
-            yield return Report(look, DiskNews.Behind, self, token);
+            yield return Report(poll, DiskNews.Behind, self, token);
         var writesAlone = seen is { IsPrimary: true, IsFrozen: false, Disk: DrbdState.UpToDate };
-        foreach (var node in look.Others)
+        foreach (var node in poll.Others)
         {
             if (
                 !known.Outdated.ContainsKey(node.Id)
                 && PeerOf(seen, node) is { } peer
                 && (DrbdState.MissesWrites(peer.Disk) || (writesAlone && !peer.IsConnected))
             )
-                yield return Report(look, isNew ? DiskNews.Behind : DiskNews.Outdated, node.Id, token);
+                yield return Report(poll, isNew ? DiskNews.Behind : DiskNews.Outdated, node.Id, token);
         }
     }
 
-    /// <summary>The owner reports the same, unless its daemon or its look at DRBD is late.</summary>
-    private ImmutableArray<ReportDisk> BesideOwner(OwnDisk look) =>
-        look is { Slot.Phase: SlotPhase.Started, Seen.IsConnected: true }
-        && DrbdState.MissesWrites(look.Seen.Disk)
-        && !look.Known.Outdated.ContainsKey(self)
-            ? [Report(look, DiskNews.Behind, self, look.Slot.Token)]
+    /// <summary>On a secondary: reports that its own copy misses writes. The owner reports the same, unless its daemon
+    /// or its poll is late.</summary>
+    private ImmutableArray<ReportDisk> BesideOwner(OwnDisk poll) =>
+        poll is { Slot.Phase: SlotPhase.Started, Seen.IsConnected: true }
+        && DrbdState.MissesWrites(poll.Seen.Disk)
+        && !poll.Known.Outdated.ContainsKey(self)
+            ? [Report(poll, DiskNews.Behind, self, poll.Slot.Token)]
             : [];
 
-    /// <summary>The kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from
-    /// after the freeze counts: this node may have ended an earlier one without having read of that.</summary>
-    private ImmutableArray<ReportDisk> Thaw(OwnDisk look)
+    /// <summary>Does the work of a dead handler: reports the peer as outdated, and then sets <see cref="MayThaw"/>. The
+    /// kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from after the
+    /// freeze counts: this node may have ended an earlier one without having read of that.</summary>
+    private ImmutableArray<ReportDisk> Thaw(OwnDisk poll)
     {
-        if (_frozenFor < HandlerLooks || look.Others is not [var peer] || look.Known.Outdated.ContainsKey(self))
+        if (_frozenFor < HandlerPolls || poll.Others is not [var peer] || poll.Known.Outdated.ContainsKey(self))
             return [];
-        MayThaw = look.Known.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
-        return MayThaw ? [] : [Report(look, DiskNews.Outdated, peer.Id, look.Slot.Token)];
+        MayThaw = poll.Known.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
+        return MayThaw ? [] : [Report(poll, DiskNews.Outdated, peer.Id, poll.Slot.Token)];
     }
 
-    /// <summary>DRBD has lost the owner.</summary>
-    private ImmutableArray<ReportDisk> Lost(OwnDisk look) =>
-        look
+    /// <summary>Reports that DRBD has lost its connection to the owner.</summary>
+    private ImmutableArray<ReportDisk> Lost(OwnDisk poll) =>
+        poll
             is {
                 Seen: { IsWhole: true, Peers: [{ Connection: "Connecting" or "Unconnected" }] },
                 Slot: { IsPlaced: true, Owner: { } owner }
             }
-            ? [Report(look, DiskNews.Lost, owner, look.Slot.Token)]
+            ? [Report(poll, DiskNews.Lost, owner, poll.Slot.Token)]
             : [];
 
-    private ReportDisk Report(OwnDisk look, DiskNews news, NodeId node, LogIndex at) =>
-        new(news, disk, node, look.Slot.Id, at);
+    private ReportDisk Report(OwnDisk poll, DiskNews news, NodeId node, LogIndex at) =>
+        new(news, disk, node, poll.Slot.Id, at);
 
     private static DrbdPeer? PeerOf(DrbdState seen, NodeDefinition node) =>
         seen.Peers is [var only]
@@ -172,6 +177,7 @@ public sealed class DiskWatch(NodeId self, string disk)
                 .Select(p => (DrbdPeer?)p)
                 .FirstOrDefault();
 
+    /// <summary>One poll: the disk according to the log (<c>Known</c>) and to DRBD (<c>Seen</c>).</summary>
     /// <param name="Others">The other nodes that are listed for the file system.</param>
     private sealed record OwnDisk(
         SlotState Slot,

@@ -18,7 +18,7 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
 
     private const string Consistent = "Consistent";
 
-    /// <summary><c>drbdsetup</c> has not answered in its time.</summary>
+    /// <summary>The state when <c>drbdsetup</c> has timed out.</summary>
     public static DrbdState Silent { get; } = new("", "", IsFrozen: false, 0, []);
 
     /// <summary>Why DRBD holds back all writes, in its words, such as <c>user</c> or <c>no-data</c>; <c>no</c>: it does
@@ -119,6 +119,7 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
         one is "" or UpToDate || (MissesWrites(other) && !MissesWrites(one)) ? other : one;
 }
 
+/// <summary>A peer of a DRBD resource, as this host sees it.</summary>
 /// <param name="Name">As DRBD names the connection: the peer's host name with DRBD 9, <c>peer</c> with 8.4.</param>
 /// <param name="Connection">For example <c>Connected</c>, <c>Connecting</c> or <c>StandAlone</c>.</param>
 /// <param name="Disk">State of the peer's copy, as this host knows it.</param>
@@ -132,7 +133,7 @@ public readonly record struct DrbdPeer(string Name, string Connection, string Di
 
     public bool IsConnected => Connection == Connected;
 
-    /// <summary>DRBD does not try to connect any more: both copies have changed, or somebody has disconnected
-    /// them.</summary>
+    /// <summary>DRBD does not try to connect any more: after a split brain, or because somebody has disconnected
+    /// it.</summary>
     public bool IsAlone => Connection == "StandAlone";
 }

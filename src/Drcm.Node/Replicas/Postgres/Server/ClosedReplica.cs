@@ -5,12 +5,13 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A replica that has replayed all its WAL, and accepts no session before it gets more. That happens after a
-/// rewind, and while the WAL since its last checkpoint has an open transaction with over 64 subtransactions. drcm then
-/// has to do without sessions.</summary>
+/// <summary>Handles a closed replica: one that has replayed all its WAL, and accepts no session until it gets more.
+/// That happens after a rewind, and while the WAL since its last checkpoint has an open transaction with over 64
+/// subtransactions. drcm then uses the files and <c>pg_ctl</c> instead of SQL.</summary>
 internal sealed class ClosedReplica(DatabaseFiles files)
 {
-    /// <summary>Replay sleeps only when it waits for WAL. If the guess is wrong, the work is only slower.</summary>
+    /// <summary>How many polls must find the startup process asleep before the replica counts as closed. That process
+    /// sleeps only when it waits for WAL. A wrong guess only costs time.</summary>
     private const int SleepsMin = 20;
 
     private const string BackupStart = "START WAL LOCATION: ";
@@ -34,13 +35,13 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     public Task<bool> IsClosedAsync(CancellationToken cancellationToken) =>
         IsClosedAsync(() => Postmaster.Of(files) is { IsReady: false }, cancellationToken);
 
-    /// <summary>The end of its WAL.</summary>
+    /// <summary>Reads the end of the replica's WAL from its files.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public Task<WalEnd> EndAsync(CancellationToken cancellationToken) =>
         Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken);
 
-    /// <summary>From where on it needs WAL. The label of a rewind stays until the server has read its first
-    /// record.</summary>
+    /// <summary>The position from which the replica needs WAL. After a rewind it is in <c>backup_label</c>, which stays
+    /// until the server has read its first record.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public async Task<long> NeededAsync(CancellationToken cancellationToken) =>
         files.Owner.TextOf(files.BackupLabel) is var label
@@ -49,7 +50,7 @@ internal sealed class ClosedReplica(DatabaseFiles files)
             ? start
             : (await EndAsync(cancellationToken)).Position;
 
-    /// <summary>Returns when the server accepts sessions, or has ended.</summary>
+    /// <summary>Promotes with <c>pg_ctl</c>, and waits until the server accepts sessions or has ended.</summary>
     /// <exception cref="DatabaseException">It does not run.</exception>
     public async Task PromoteAsync(CancellationToken cancellationToken)
     {

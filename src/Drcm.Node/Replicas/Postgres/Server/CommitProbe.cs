@@ -13,7 +13,7 @@ internal sealed class CommitProbe(int server) : IAsyncDisposable
 
     private (DatabaseFiles Files, LocalSession Session)? _found;
 
-    /// <summary>Does not return while the commit waits.</summary>
+    /// <summary>Makes the empty commit, and waits until the synchronous replicas have confirmed it.</summary>
     /// <returns>True also for a server that is stopping in order, whose last checkpoint should not be cut off. False:
     /// the server refuses, or the call was cancelled.</returns>
     public async Task<bool> IsConfirmedAsync(CancellationToken cancellationToken)
@@ -38,7 +38,8 @@ internal sealed class CommitProbe(int server) : IAsyncDisposable
     /// <summary>Closes the session. The next call opens another one.</summary>
     public ValueTask DisposeAsync() => _found?.Session.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    /// <summary>A session needs only the data directory, in which the server works, and its owner.</summary>
+    /// <summary>Finds what a session needs: the data directory, which is the server's working directory, and its
+    /// owner.</summary>
     private (DatabaseFiles, LocalSession) Find()
     {
         var data = FileFacts.RealPath($"/proc/{server}/cwd");

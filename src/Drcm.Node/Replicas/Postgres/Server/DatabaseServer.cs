@@ -4,10 +4,12 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Starts and stops the server of one cluster. It always starts as a replica (rule 1).</summary>
+/// <summary>Starts and stops the local PostgreSQL server. It always starts as a replica, because only a promotion in
+/// the replicated log may make it a primary (rule 1).</summary>
 internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice = null)
 {
-    /// <summary>Each start may find a higher limit in the WAL.</summary>
+    /// <summary>The most attempts of one start. Each may find another of the <see cref="ServerLimits"/> raised in the
+    /// WAL.</summary>
     private const int AttemptsMax = 8;
 
     private const int Hangup = 1;
@@ -18,27 +20,28 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>SIGSTOP for the main process: existing sessions go on, and no new one begins.</summary>
     internal const int Halt = 19;
 
-    /// <summary>After a crash, a server first replays its WAL.</summary>
+    /// <summary>The timeout of a start. It is long, because after a crash the server first replays its WAL.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
-    /// <summary>After this time, the postmaster has killed the processes that do not end.</summary>
+    /// <summary>How long the postmaster gets to kill its remaining processes after SIGQUIT. Then drcm kills
+    /// them.</summary>
     private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(6);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The main process keeps the daemon's protection from the out-of-memory killer, and sessions give it
-    /// up.</summary>
+    /// <summary>The variable that makes sessions give up the daemon's protection from the out-of-memory killer. The
+    /// postmaster keeps that protection.</summary>
     private const string OutOfMemory = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
 
     private readonly DatabasePrograms _programs = new(files);
 
     public TimeProvider Time => files.Time;
 
-    /// <summary>Carries out each start, and may repeat it with other settings.</summary>
+    /// <summary>A wrapper around each start, which may repeat the start with other settings.</summary>
     public Func<Func<Task>, Task> AroundStart { get; init; } = start => start();
 
-    /// <summary>After its last checkpoint, a server would wait for its archive without a limit. WAL that is not
-    /// archived in this time waits for the next start.</summary>
+    /// <summary>How long a stopping server may run after its last checkpoint. PostgreSQL would wait for its archive
+    /// forever. WAL that is not archived in this time waits for the next start.</summary>
     public TimeSpan LingerTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     public Postmaster? Running => Postmaster.Of(files);
@@ -56,7 +59,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         {
             if (TablespaceLink.WhyLacking(files) is { } why)
                 throw new DatabaseException(why);
-            await ClearAsync(cancellationToken);
+            await RemoveLeftoversAsync(cancellationToken);
             ReplicaSlots.RemoveAll(files);
         }
         StartsAsReplica();
@@ -72,7 +75,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         string[] raised = [];
         // Finding out what a start needs takes longer than the start itself.
         var attempts = 0;
-        while (await WhyNotStartedAsync([.. settings, .. raised], cancellationToken) is { } why)
+        while (await TryStartAsync([.. settings, .. raised], cancellationToken) is { } why)
         {
             if (++attempts == AttemptsMax)
                 throw new DatabaseException(why) { IsOfStart = true };
@@ -105,12 +108,12 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <exception cref="DatabaseException">It did not start.</exception>
     public async Task StartUnmanagedAsync(CancellationToken cancellationToken)
     {
-        if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why)
+        if (await TryStartAsync([], cancellationToken, files.Settings) is { } why)
             throw new DatabaseException(why);
     }
 
-    /// <summary>The next start is that of a replica, whoever starts the server. PostgreSQL removes the file when it
-    /// becomes a primary, and reads it only at the start.</summary>
+    /// <summary>Creates <c>standby.signal</c>, so that the server next starts as a replica, whoever starts it.
+    /// PostgreSQL removes the file when it becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public void StartsAsReplica() => files.Owner.Store(files.StandbySignal, "");
 
@@ -121,14 +124,14 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             _ = Posix.Kill(server.Id, Hangup);
     }
 
-    /// <summary>Has the server end all sessions, write a checkpoint and stop. Does not wait for it.</summary>
+    /// <summary>Begins a fast shutdown, and does not wait for its end.</summary>
     public void End()
     {
         if (Running is { } server)
             _ = Posix.Kill(server.Id, Interrupt);
     }
 
-    /// <summary>Ends all sessions and writes a checkpoint.</summary>
+    /// <summary>Stops the server with a fast shutdown, which ends all sessions and writes a checkpoint.</summary>
     /// <exception cref="OperationCanceledException">It still runs.</exception>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -172,10 +175,11 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
     }
 
+    /// <summary>Runs <c>pg_ctl start</c> once, and returns the reason if it fails.</summary>
     /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
     /// <param name="settings">Null: drcm's file.</param>
     /// <returns>Null: the server runs.</returns>
-    private async Task<string?> WhyNotStartedAsync(
+    private async Task<string?> TryStartAsync(
         string[] raised,
         CancellationToken cancellationToken,
         string? settings = null
@@ -231,8 +235,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
     }
 
-    /// <summary>If the settings are outside the data directory, pg_ctl reads them before any server writes a log.
-    /// </summary>
+    /// <summary>The error in the configuration files; null: there is none. If they are outside the data directory,
+    /// pg_ctl reads them before any server writes a log.</summary>
     private async Task<string?> WhyNotReadAsync(CancellationToken cancellationToken)
     {
         try
@@ -246,9 +250,10 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
     }
 
-    /// <summary>After a crash, PostgreSQL does not start while a process has the number of its postmaster: another
-    /// process, or the dead postmaster itself, until its parent has taken the exit code.</summary>
-    private async Task ClearAsync(CancellationToken cancellationToken)
+    /// <summary>Ends leftover processes, and removes <c>postmaster.pid</c>. After a crash, PostgreSQL does not start
+    /// while a process has the number of its postmaster: another process, or the dead postmaster itself, until its
+    /// parent has taken the exit code.</summary>
+    private async Task RemoveLeftoversAsync(CancellationToken cancellationToken)
     {
         await StopAtOnceAsync();
         while (Postmaster.IsUnreaped(files))

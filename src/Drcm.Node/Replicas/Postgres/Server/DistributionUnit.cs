@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>The systemd unit that would start PostgreSQL at the next boot, and after updates.</summary>
+/// <summary>Masks and unmasks the distribution's systemd unit, which would start PostgreSQL at boot and after
+/// updates.</summary>
 internal static class DistributionUnit
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
@@ -20,7 +21,7 @@ internal static class DistributionUnit
 
     public static bool IsMasked(string unit) => new FileInfo($"/etc/systemd/system/{unit}").LinkTarget == "/dev/null";
 
-    /// <summary>Only for a unit that drcm has masked.</summary>
+    /// <summary>Unmasks a unit, which must be one that drcm has masked. A failure is only logged.</summary>
     public static async Task UnmaskAsync(ReplicaContext context, string unit)
     {
         try

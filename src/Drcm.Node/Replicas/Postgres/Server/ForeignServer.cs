@@ -4,8 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A server that somebody else has started: the distribution at boot, or an administrator. It does not read
-/// drcm's settings, so drcm stops it and starts it again.</summary>
+/// <summary>Stops a PostgreSQL server that the distribution or an administrator has started, and masks its unit. Such a
+/// server does not read drcm's settings, so drcm has to restart it.</summary>
 internal sealed class ForeignServer(ReplicaContext context, DatabaseServer server, MaintenanceHold hold)
 {
     /// <exception cref="OperationCanceledException">It may still run.</exception>

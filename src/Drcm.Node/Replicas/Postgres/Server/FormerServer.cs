@@ -5,13 +5,14 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>How PostgreSQL ran on this node before <c>drcm postgres init</c>. The spool has that until the copy first
-/// serves, follows or is replaced, so that all can be put back if the log withdraws the database.</summary>
+/// <summary>Records how PostgreSQL ran on this node before <c>drcm postgres init</c>, and restores that state if the
+/// first primary fails and the leader withdraws the database. The record stays in the spool until the server first
+/// serves or follows, or its data are replaced.</summary>
 internal sealed class FormerServer(ReplicaContext context)
 {
-    private const string Standby = "standby";
+    private const string ReplicaMark = "standby";
 
-    /// <summary>The server may first replay its WAL.</summary>
+    /// <summary>The timeout of <c>systemctl</c>. It is long, because the server may first replay its WAL.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
     private readonly DatabaseFiles _files = context.Files;
@@ -28,7 +29,7 @@ internal sealed class FormerServer(ReplicaContext context)
         string[] lines =
         [
             server.Unit() ?? "",
-            File.Exists(_files.StandbySignal) ? Standby : "",
+            File.Exists(_files.StandbySignal) ? ReplicaMark : "",
             .. OverridingSettings.In(_files),
         ];
         DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
@@ -43,6 +44,7 @@ internal sealed class FormerServer(ReplicaContext context)
         DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
     }
 
+    /// <summary>Removes drcm's settings, restores the recorded ones, and starts the server without drcm.</summary>
     /// <exception cref="DatabaseException">The unit is still masked; it may be repeated.</exception>
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task PutBackAsync(CancellationToken cancellationToken)
@@ -58,7 +60,7 @@ internal sealed class FormerServer(ReplicaContext context)
             await server.StopAsync(cancellationToken);
         DatabaseSettings.Remove(_files);
         OverridingSettings.Restore(_files, settings);
-        if (role != Standby)
+        if (role != ReplicaMark)
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
         if (unit.Length > 0)
             _ = await DatabasePrograms.RunHereAsync(

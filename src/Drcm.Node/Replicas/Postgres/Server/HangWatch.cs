@@ -3,21 +3,24 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Ends a server that hangs without an error while the cluster waits for it. In a takeover, it then starts
-/// again and reports. On the way to the first primary, the log can withdraw the database.</summary>
+/// <summary>Stops a server that hangs without an error while the cluster waits for it. In a takeover, the server is
+/// then restarted and reports its WAL position. If it was to be the first primary, the leader can withdraw the
+/// database.</summary>
 internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly DatabaseServer _server = new(context.Files);
 
-    /// <summary>It is set well before the end, so that it is in the log by then; null: the server works.</summary>
+    /// <summary>The description of the hang; null: the server works. It is set after half of the timeout, so that it is
+    /// in the log before the server is stopped.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>The log would withdraw the database if this node gave up.</summary>
     public bool MayGiveUp => context.MayGiveUp() && !hold.IsOn && new FormerServer(context).IsNoted;
 
-    /// <summary>Runs the work, and passes on what it throws.</summary>
+    /// <summary>Runs an operation on the server, and aborts it if the server hangs. Its exceptions are passed
+    /// on.</summary>
     /// <returns>Why the work was ended; null: it is done.</returns>
     public async Task<string?> RunAsync(Func<CancellationToken, Task> start, CancellationToken cancellationToken)
     {
@@ -33,7 +36,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
             }
             await end.CancelAsync();
             hold.MayStart = true;
-            // A promotion cannot be cancelled, but fails without its server. The site's own server may still serve.
+            // A promotion cannot be cancelled, but fails without its server. A foreign server may still serve.
             do
             {
                 if (_server.Running is not { IsReady: true } running || running.IsOwn(context.Files))
@@ -54,11 +57,12 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
         return work.IsCompleted;
     }
 
-    /// <summary>Counts looks, because a pause of the whole host is no hang of the server.</summary>
+    /// <summary>Polls until the work ends (false), or the server has been idle for the timeout (true). It counts polls
+    /// instead of time, because a pause of the whole host is no hang of the server.</summary>
     /// <param name="first">The main process before the work.</param>
     private async Task<bool> HangsAsync(Task work, int? first)
     {
-        var (effort, idle) = (new ServerActivity(), TimeSpan.Zero);
+        var (activity, idle) = (new ServerActivity(), TimeSpan.Zero);
         while (!await HasEndedAsync(work))
         {
             var isBeginning = MayGiveUp;
@@ -66,7 +70,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
                 ? (context.IdleTimeout, "on its way to the primary")
                 : (context.HungAfter(), "in a takeover");
             var isIdle =
-                (isBeginning || MayRestart(first)) && !effort.HasWorked(ServerActivity.WorkersOf(context.Files));
+                (isBeginning || MayRestart(first)) && !activity.HasWorked(ServerActivity.WorkersOf(context.Files));
             idle = isIdle ? idle + PollInterval : TimeSpan.Zero;
             Problem =
                 idle >= timeout / 2
@@ -78,7 +82,8 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
         return false;
     }
 
-    /// <summary>A start that the work has made is left alone: the next one would be no faster.</summary>
+    /// <summary>Whether a restart could help. A start that the work itself has begun is left alone: the next one would
+    /// be no faster.</summary>
     private bool MayRestart(int? first) =>
         _server.Running is { } running && running.IsOwn(context.Files) && (running.IsReady || running.Id == first);
 }

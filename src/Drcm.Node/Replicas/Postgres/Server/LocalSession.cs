@@ -6,9 +6,11 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// <summary>Keeps a session on the local server open, because a takeover has no time for a new one.</summary>
 internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
 {
-    /// <summary>Older versions would refuse a login that names these.</summary>
+    /// <summary>Turns off two session timeouts where they exist. Older versions would refuse a login that names
+    /// them.</summary>
     private const string NoLimits = """
-        select set_config(name, '0', false) from unnest(array['idle_session_timeout', 'transaction_timeout']) name where current_setting(name, true) is not null
+        select set_config(name, '0', false) from unnest(array['idle_session_timeout', 'transaction_timeout']) name
+        where current_setting(name, true) is not null
         """;
 
     private DatabaseSession? _session;

@@ -3,26 +3,29 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A replica that has replayed a lock on a system catalog, as that of <c>VACUUM FULL</c>, but not its end.
-/// Sessions wait until it gets more WAL or is promoted, also after a restart.</summary>
+/// <summary>Detects a replica that has replayed a lock on a system catalog, as that of <c>VACUUM FULL</c>, but not its
+/// release. Sessions wait until the replica gets more WAL or is promoted, also after a restart.</summary>
 internal static class LockedCatalog
 {
     /// <summary>With this setting, the server is a <see cref="ClosedReplica"/>.</summary>
     public const string NoSessions = "hot_standby=off";
 
-    /// <summary>Falling silent usually takes some milliseconds.</summary>
+    /// <summary>Time between checks for a waiting session. Detaching a replica usually takes only
+    /// milliseconds.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Objects of users begin at this number. Shared catalogs are in no database.</summary>
-    private const string Question = """
+    /// <summary>Finds exclusive locks on system catalogs. User objects begin at OID 16384, and shared catalogs have
+    /// database 0.</summary>
+    private const string CatalogLocksQuery = """
         select 1 from pg_lock_status() where mode = 'AccessExclusiveLock' and relation < 16384
           and database in (0, (select oid from pg_database where datname = current_database()))
         """;
 
-    /// <summary>An old session may answer from its caches, and only wait at the promotion.</summary>
+    /// <summary>Whether a system catalog is locked. An old session may answer from its caches, and only wait at the
+    /// promotion.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<bool> IsLockedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        await session.OneAsync(Question, cancellationToken) is not null;
+        await session.OneAsync(CatalogLocksQuery, cancellationToken) is not null;
 
     /// <summary>Runs the work, and passes on what it throws.</summary>
     /// <returns>Null: the work has found a lock, or was cancelled because a local session waits for one.</returns>

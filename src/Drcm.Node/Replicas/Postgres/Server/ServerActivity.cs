@@ -7,7 +7,8 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// then, so only its processes show that.</summary>
 internal sealed class ServerActivity
 {
-    /// <summary>Half a second of processor time. A replica that only looks for WAL needs many minutes for it.</summary>
+    /// <summary>The processor time that counts as work: half a second. A replica that only polls for WAL needs many
+    /// minutes to use that much.</summary>
     private const long TicksMin = 50;
 
     private static readonly string[] Tasks = ["startup", "checkpointer", "archiver"];

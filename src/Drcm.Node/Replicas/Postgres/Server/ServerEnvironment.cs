@@ -2,11 +2,12 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>The variables that the site gives its server in Debian's file <c>environment</c>, such as credentials for
-/// <c>archive_command</c>.</summary>
+/// <summary>The environment variables that the administrator gives the server in Debian's file <c>environment</c>, such
+/// as credentials for <c>archive_command</c>.</summary>
 internal sealed class ServerEnvironment(DatabaseFiles files)
 {
-    /// <summary>What drcm or pg_ctl set, and what shells and systemd set for each program.</summary>
+    /// <summary>Variables that need no warning: drcm or pg_ctl set them, or shells and systemd set them for each
+    /// program.</summary>
     private static readonly string[] Usual =
     [
         "PATH",
@@ -45,18 +46,18 @@ internal sealed class ServerEnvironment(DatabaseFiles files)
 
     private readonly DebianFile _file = new(files, "environment");
 
-    /// <summary>Each as <c>NAME=VALUE</c>.</summary>
+    /// <summary>The variables for the server, each as <c>NAME=VALUE</c>.</summary>
     public ImmutableArray<string> Variables =>
         [.. _file.Values.Where(v => IsPassed(v.Key)).Select(v => $"{v.Key}={v.Value}")];
 
-    /// <summary>Null: the file has no mistake.</summary>
+    /// <summary>A warning about invalid lines in the file; null: there are none.</summary>
     public string? Problem =>
         _file.InvalidLines.Count == 0
             ? null
             : $"PostgreSQL starts without {string.Join(", ", _file.InvalidLines)}; write NAME = 'value' there";
 
-    /// <summary>What the running server has and the next one will lack, each as a sentence. Values may be secret, and
-    /// are left out.</summary>
+    /// <summary>Warnings about the variables and pg_ctl options that the running server loses when drcm restarts it.
+    /// Values may be secret, and are left out.</summary>
     public IEnumerable<string> Ending(Postmaster server)
     {
         var names = BestEffort
@@ -85,11 +86,12 @@ internal sealed class ServerEnvironment(DatabaseFiles files)
             .Select(w => w.StartsWith("--", StringComparison.Ordinal) ? w.Split('=')[0] : string.Concat(w.Take(2)))
             .ToArray();
         if (options.Length > 0)
-            yield return $"pg_ctl_options ({string.Join(", ", options)}) in {control.Place} has no effect from then on, "
-                + "because drcm starts PostgreSQL";
+            yield return $"pg_ctl_options ({string.Join(", ", options)}) in {control.Place} has no effect "
+                + "from then on, because drcm starts PostgreSQL";
     }
 
-    /// <summary>drcm names the data itself, and the shell that pg_ctl uses takes only such names.</summary>
+    /// <summary>Whether a variable is passed to the server. drcm sets <c>PGDATA</c> itself, and the shell that pg_ctl
+    /// uses accepts only identifiers.</summary>
     private static bool IsPassed(string name) =>
         name != "PGDATA" && !char.IsAsciiDigit(name[0]) && name.All(c => c == '_' || char.IsAsciiLetterOrDigit(c));
 }

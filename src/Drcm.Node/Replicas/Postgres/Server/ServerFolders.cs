@@ -5,8 +5,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>What the unit of the distribution makes before it starts PostgreSQL. <c>/run</c> is empty after a
-/// boot.</summary>
+/// <summary>Creates the log file and the runtime folders of PostgreSQL, as the distribution's unit would before a
+/// start. <c>/run</c> is empty after a boot.</summary>
 internal sealed class ServerFolders(DatabaseFiles files)
 {
     /// <summary>From this version on, statistics are in memory.</summary>
@@ -36,10 +36,11 @@ internal sealed class ServerFolders(DatabaseFiles files)
         });
     }
 
-    /// <summary>A server writes on to the log that it has opened, also if a rotation has left it to root.</summary>
+    /// <summary>Checks that the next start can write the log file. A running server keeps writing to its open log, even
+    /// if a rotation has given the file to root.</summary>
     /// <returns>A clause with the remedy; null: a start can write its log, or make it.</returns>
     public string? WhyNoLog() =>
-        files.Owner.Read(IsLogClosed)
+        files.Owner.Read(IsLogDenied)
             ? $"let {files.Owner.Name} write to {files.Log}: until then, PostgreSQL does not start again"
             : null;
 
@@ -72,8 +73,9 @@ internal sealed class ServerFolders(DatabaseFiles files)
         return made;
     }
 
-    /// <summary>Opens it as <c>pg_ctl</c> does, because it may be append-only. A pipe is not waited for.</summary>
-    private bool IsLogClosed()
+    /// <summary>Whether writing to the log is denied. Opens the file as <c>pg_ctl</c> does, because it may be
+    /// append-only. Does not wait for a pipe.</summary>
+    private bool IsLogDenied()
     {
         const int flags = Posix.WriteOnly | Posix.Append | Posix.NonBlocking | Posix.CloseOnExec;
         using var log = Posix.Open(files.Log, flags, 0);

@@ -2,8 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Where a server writes its messages: into the file that it gets at the start, and later into that of its log
-/// collector, which Red Hat turns on.</summary>
+/// <summary>Finds errors that a server has logged since this object was created. A server writes to the file that it
+/// gets at the start, and later to that of its log collector, which Red Hat turns on.</summary>
 internal sealed class ServerLog
 {
     private const string Collected = "stderr ";
@@ -27,10 +27,10 @@ internal sealed class ServerLog
             : files.Log;
     }
 
-    /// <returns>The newest fatal message since then, with its details and its hint; null: there is none.</returns>
+    /// <returns>The newest fatal message, with its details and its hint; null: there is none.</returns>
     public string? Reason() => Find(ServerMessages.Reason);
 
-    /// <returns>Why a reload since then has left TLS as it was; null: none has. The next start would fail.</returns>
+    /// <returns>Why a reload has left TLS as it was; null: none has. The next start would fail.</returns>
     public string? WhyNoTls() => Find(ServerMessages.WhyNoTls);
 
     private string? Find(Func<string[], string?> read) =>

@@ -22,7 +22,8 @@ internal static partial class ServerMessages
         return string.Join("; ", words.Select(word => After(word, lines[last..])).OfType<string>());
     }
 
-    /// <summary>Only in English. In another language, the next start finds it.</summary>
+    /// <summary>Why a reload has not applied the TLS settings; null: no such message. Only English is recognized. In
+    /// another language, the next start finds the error.</summary>
     public static string? WhyNoTls(string[] lines) =>
         Array.FindIndex(lines, l => l.EndsWith("SSL configuration was not reloaded", StringComparison.Ordinal))
             is > 0
@@ -30,8 +31,8 @@ internal static partial class ServerMessages
             ? $"TLS: {After(OfServer(), lines[(next - 1)..])}"
             : null;
 
-    /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote
-    /// it from their first text on.</summary>
+    /// <summary>The server's messages about itself, with user data and secrets removed. Errors of clients quote their
+    /// data, and are left out. Logged statements are masked from their first string literal on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
         lines
             .Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l))
@@ -43,7 +44,8 @@ internal static partial class ServerMessages
             ? WithoutArguments(text)
             : null;
 
-    /// <summary>If <c>ssl_passphrase_command</c> fails, PostgreSQL quotes it without the name of the setting.</summary>
+    /// <summary>Masks the arguments of a quoted command. If <c>ssl_passphrase_command</c> fails, PostgreSQL quotes it
+    /// without the name of the setting.</summary>
     private static string WithoutArguments(string text) => Arguments().Replace(text, "***");
 
     [GeneratedRegex($"({Ends}):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
@@ -98,7 +100,8 @@ internal static partial class ServerMessages
     )]
     private static partial Regex Arguments();
 
-    /// <summary>From a quote of SQL on. In French and Italian, an apostrophe follows one of these letters.</summary>
+    /// <summary>Matches from the first SQL quote to the end. An apostrophe after c, d, l, n or s is French or Italian,
+    /// and no quote.</summary>
     [GeneratedRegex(@"((?<!\b[cdlns])'|\$\w*\$).*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex SqlText();
 }

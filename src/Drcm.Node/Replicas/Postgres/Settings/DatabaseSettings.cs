@@ -6,8 +6,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>The settings that drcm decides, in a file of its own in the data directory. PostgreSQL reads it as its
-/// <c>config_file</c>. It includes the administrator's file, which stays as it is.</summary>
+/// <summary>Writes <c>drcm.conf</c> in the data directory: the settings that drcm decides, such as
+/// <c>primary_conninfo</c> and the synchronous replicas. PostgreSQL reads it as its <c>config_file</c>. It includes the
+/// administrator's file, which stays as it is.</summary>
 /// <param name="nodes">Addresses of the nodes that copy the data; null: none.</param>
 /// <param name="shared">Has the lines of cm.cfg; null: there are none.</param>
 /// <param name="tls">See <see cref="ReplicaContext.Tls"/>; null: nothing is demanded.</param>
@@ -18,7 +19,7 @@ internal sealed class DatabaseSettings(
     Func<TlsDemand?>? tls = null
 )
 {
-    /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
+    /// <summary>A name that no replica has. <see cref="WriteMarked"/> puts it first in the list.</summary>
     private const string Mark = "drcm_mark";
 
     /// <summary>From this version on, no file promotes a replica.</summary>
@@ -28,7 +29,7 @@ internal sealed class DatabaseSettings(
 
     /// <summary>Stores the settings. PostgreSQL uses them after its next start or <see cref="ReloadAsync"/>.</summary>
     /// <param name="primary">Connection to the server to follow; empty: no WAL is received.</param>
-    /// <param name="list">Copies that commits wait for. That of a replica is <see cref="SyncList.Closed"/>: if somebody
+    /// <param name="list">The synchronous replicas. The list of a replica is <see cref="SyncList.Closed"/>: if somebody
     /// promotes it by hand, it acknowledges nothing (rule 1).</param>
     /// <param name="slot">Slot to receive through; empty: none.</param>
     /// <exception cref="IOException">Not stored, or not flushed.</exception>
@@ -42,7 +43,7 @@ internal sealed class DatabaseSettings(
         Write(TextOf(list, NamesFor(list)) + (Slots().Logical ? "sync_replication_slots = off\n" : ""));
 
     /// <summary>Stores the settings of a replica of that primary, and its password.</summary>
-    /// <param name="emptied">A setting of the site that has no effect until the next write; null: none.</param>
+    /// <param name="emptied">A custom setting that has no effect until the next write; null: none.</param>
     /// <exception cref="IOException">Not stored.</exception>
     public void Follow(PrimaryAddress primary, string copy, string slot = "", string? emptied = null)
     {
@@ -54,12 +55,13 @@ internal sealed class DatabaseSettings(
         );
     }
 
-    /// <summary>Stores a list that counts like <paramref name="list"/>, but shows priorities above 1. So a change of
-    /// the number alone can be seen (rule 3).</summary>
+    /// <summary>Stores synchronous replicas that count like <paramref name="list"/>, but show priorities above 1.
+    /// <c>pg_stat_replication</c> does not show how many must confirm, so this proves that a new number is in force
+    /// (rule 3).</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public void WriteMarked(SyncList list) => Write(TextOf(list, $"FIRST {list.Needed} ({Mark}, {Names(list)})"));
 
-    /// <summary>Without drcm's files, the data count as those of others.</summary>
+    /// <summary>Deletes drcm's configuration files. Without them, the data count as foreign.</summary>
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void Remove(DatabaseFiles files) =>
         files.Owner.Do(() =>
@@ -76,8 +78,8 @@ internal sealed class DatabaseSettings(
     public static Task ReloadAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         session.AskAsync("select pg_reload_conf()", cancellationToken);
 
-    /// <summary>Stores the lines of cm.cfg, and who may log in. That follows changes of the nodes, and of the
-    /// administrator's file.</summary>
+    /// <summary>Stores the settings from cm.cfg and drcm's <c>hba_file</c>. Call it when the nodes or the
+    /// administrator's file may have changed.</summary>
     /// <returns>Whether the server has to read its settings again.</returns>
     /// <exception cref="IOException">Not stored.</exception>
     public bool WriteIncluded()
@@ -93,7 +95,8 @@ internal sealed class DatabaseSettings(
         return access.Write(nodes?.Invoke() ?? [], lines.Access) || isOther;
     }
 
-    /// <summary>A replica streams on with a disk that has no room or inode left, but could not take over.</summary>
+    /// <summary>Checks that a file can be created in the data directory. A replica streams on with a disk that has no
+    /// room or inode left, but could not take over.</summary>
     /// <returns>A clause with the remedy; null: a file can be made.</returns>
     public string? WhyNotWritable()
     {
@@ -132,8 +135,9 @@ internal sealed class DatabaseSettings(
         }
     }
 
-    /// <summary>Needs no new inode, and mostly no new block. The file has its length before the text changes, so a full
-    /// disk leaves the former settings. A power cut may leave a mixture, but drcm writes before each start.</summary>
+    /// <summary>Overwrites the settings in place, which needs no new inode, and mostly no new block. The file gets its
+    /// length before the text changes, so a full disk leaves the former settings. A power cut may leave a mixture, but
+    /// drcm writes before each start.</summary>
     private void Overwrite(string text)
     {
         using var file = File.OpenHandle(files.OwnSettings, FileMode.Open, FileAccess.Write);
@@ -145,8 +149,8 @@ internal sealed class DatabaseSettings(
         RandomAccess.FlushToDisk(file);
     }
 
-    /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept
-    /// without them.</summary>
+    /// <summary>The text of <c>drcm.conf</c>. What comes before the administrator's file is only a default. Slots keep
+    /// no more WAL than is kept without them.</summary>
     private string TextOf(SyncList list, string names, string primary = "", string slot = "") =>
         $"""
             # Written by drcm. Changes here are lost: make yours in {files.Settings}
@@ -172,7 +176,8 @@ internal sealed class DatabaseSettings(
 
             """;
 
-    /// <summary>The limit would also end a slot of the site, whose consumer only pauses.</summary>
+    /// <summary>Whether <c>max_slot_wal_keep_size</c> gets a default. With user slots it does not: the limit would
+    /// invalidate a slot whose consumer only pauses.</summary>
     private bool LimitsSlots(SyncList list) => list.Copies.Any(ReplicaName.HasSlot) && !Slots().IsAny;
 
     private static string NamesFor(SyncList list) => list.IsNobody ? "" : $"ANY {list.Needed} ({Names(list)})";

@@ -2,11 +2,13 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Compares the settings of two servers. A site may want them to differ, so that is no fault.</summary>
+/// <summary>Finds settings that differ between a replica and its primary. An administrator may want that, so it is no
+/// fault.</summary>
 internal static class DifferingSettings
 {
-    /// <summary>They differ by their nature, or because drcm sets them by the role of the server.</summary>
-    private static readonly ImmutableArray<string> OfOneServer =
+    /// <summary>Settings that are not compared: they differ by nature, or drcm sets them by the role of the
+    /// server.</summary>
+    private static readonly ImmutableArray<string> Ignored =
     [
         "cluster_name",
         "listen_addresses",
@@ -22,8 +24,8 @@ internal static class DifferingSettings
         .. OverridingSettings.Names,
     ];
 
-    /// <summary>A text may have a password, and the status can be read without a login. A local session
-    /// shows no values for TCP.</summary>
+    /// <summary>Reads the settings. Strings are hashed, because they may have a password and the status can be read
+    /// without a login. TCP settings are left out, because a local session does not show them.</summary>
     private const string Values = """
         select name, case when vartype = 'string' then md5(setting) else current_setting(name) end, vartype = 'string'
         from pg_settings where context <> 'internal' and source not in ('client', 'session', 'override')
@@ -41,7 +43,7 @@ internal static class DifferingSettings
         [
             .. from here in await own.AskAsync(Values, cancellationToken)
             join there in await primary.AskAsync(Values, cancellationToken) on here[0] equals there[0]
-            where here[1] != there[1] && !OfOneServer.Contains(here[0]!)
+            where here[1] != there[1] && !Ignored.Contains(here[0]!)
             select here[2] == "t" ? here[0]! : $"{here[0]} ({here[1]}, not {there[1]})",
         ];
 }

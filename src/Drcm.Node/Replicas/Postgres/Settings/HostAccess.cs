@@ -6,8 +6,9 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Who may log in: drcm's own file in the data directory, which PostgreSQL reads as its <c>hba_file</c>. The
-/// lines for drcm come first, then those of cm.cfg and of the administrator's file, which stays as it is.</summary>
+/// <summary>Writes drcm's version of <c>pg_hba.conf</c> in the data directory, which PostgreSQL reads as its
+/// <c>hba_file</c>. The lines for drcm come first, then those of cm.cfg and of the administrator's file, which stays as
+/// it is.</summary>
 internal sealed partial class HostAccess(DatabaseFiles files)
 {
     /// <summary>From this version on, the file can include the administrator's.</summary>
@@ -20,7 +21,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
         where user_name = array['{PrimaryAddress.Role}'] and database = array['postgres', 'replication']
         """;
 
-    /// <summary>A <c>hostssl</c> line would count as an error while <c>ssl</c> is off.</summary>
+    /// <summary>The line that rejects nodes without TLS. A <c>hostssl</c> line would count as an error while <c>ssl</c>
+    /// is off.</summary>
     private const string WithoutTls = $"hostnossl postgres,replication {PrimaryAddress.Role} all reject\n";
 
     /// <summary>The nodes may log in only with TLS.</summary>
@@ -40,7 +42,7 @@ internal sealed partial class HostAccess(DatabaseFiles files)
             # Written by drcm. Changes here are lost: make yours in {files.Access}
             local postgres,replication "{files.Owner.Name}" peer
             {string.Concat(ofNodes)}
-            {string.Concat(shared.Select(line => $"{line}\n"))}{Others()}
+            {string.Concat(shared.Select(line => $"{line}\n"))}{AdministratorLines()}
 
             """;
         if (files.Owner.TextOf(files.OwnAccess) == text)
@@ -52,7 +54,7 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     private static string RangeOf(string address) =>
         $"{address}/{(IPAddress.Parse(address).AddressFamily == AddressFamily.InterNetwork ? 32 : 128)}";
 
-    private string Others() =>
+    private string AdministratorLines() =>
         files.Version >= FirstWithInclude
             ? $"include \"{files.Access.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
             : Reference()

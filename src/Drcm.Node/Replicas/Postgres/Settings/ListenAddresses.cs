@@ -2,11 +2,12 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary><c>listen_addresses</c> of a running server, if the site has set it.</summary>
+/// <summary>The <c>listen_addresses</c> of a running server, if the administrator has set it. Checks that replicas and
+/// clients can connect.</summary>
 /// <param name="Place">File and line.</param>
 internal sealed record ListenAddresses(ImmutableArray<string> Names, string Place)
 {
-    private const string Question = """
+    private const string Query = """
         select setting, coalesce(sourcefile || ':' || sourceline, 'the command line') from pg_settings
         where name = 'listen_addresses' and source <> 'default'
         """;
@@ -14,11 +15,12 @@ internal sealed record ListenAddresses(ImmutableArray<string> Names, string Plac
     /// <returns>Null: drcm's default counts, which is all addresses.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<ListenAddresses?> OfAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        await session.AskAsync(Question, cancellationToken) is [[{ } value, { } place]]
+        await session.AskAsync(Query, cancellationToken) is [[{ } value, { } place]]
             ? new([.. value.Split(',', StringSplitOptions.TrimEntries)], place)
             : null;
 
-    /// <summary>A host name may stand for any address of the node, but not <c>localhost</c>.</summary>
+    /// <summary>Checks that the server listens where replicas connect. A host name may stand for any address of the
+    /// node, but not <c>localhost</c>.</summary>
     /// <param name="address">Where the other nodes reach the server.</param>
     /// <returns>The remedy; null: they can connect.</returns>
     public string? WhyNoReplicas(string address) =>
@@ -26,8 +28,9 @@ internal sealed record ListenAddresses(ImmutableArray<string> Names, string Plac
             ? null
             : $"add {address} to listen_addresses in {Place} and restart PostgreSQL, or no replica connects";
 
-    /// <summary>PostgreSQL binds its addresses only at its start. A floating address comes later, so it does not help
-    /// to list it, unless the kernel lets programs bind foreign addresses.</summary>
+    /// <summary>Checks that the server listens where clients connect. PostgreSQL binds its addresses only at its start.
+    /// A floating address comes later, so it does not help to list it, unless the kernel lets programs bind foreign
+    /// addresses.</summary>
     /// <returns>The remedy; null: clients can connect.</returns>
     public string? WhyNoClients(IEnumerable<ClientAddress> addresses) =>
         addresses.FirstOrDefault(a => !HasAll(a.Address) && (Has(a.Address) ? !MayBindForeign(a.Address) : a.IsCertain))

@@ -3,8 +3,9 @@ using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>A server that refuses drcm a new session. Open sessions go on, and the change reaches all replicas.
-/// Once the primary is gone, nobody can undo it.</summary>
+/// <summary>Detects that drcm is locked out: its role may not log in, or the database <c>postgres</c> allows no
+/// connections. Open sessions continue, and the change reaches all replicas. Once the primary is gone, nobody can undo
+/// it.</summary>
 internal static class LockedLogin
 {
     private const string Where = "on the primary: until then, no replica can take over";

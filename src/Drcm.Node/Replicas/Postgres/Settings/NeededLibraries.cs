@@ -2,11 +2,12 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Libraries that the catalog names and this host lacks. The catalog is replicated, and the files are not. A
-/// server starts without them, and then refuses sessions or functions.</summary>
+/// <summary>Finds shared libraries that the catalog names and this host lacks. The catalog is replicated, and the files
+/// are not. A server starts without them, and then refuses sessions or functions.</summary>
 internal static class NeededLibraries
 {
-    /// <summary>What <c>ALTER DATABASE</c> and <c>ALTER ROLE</c> have each new session load.</summary>
+    /// <summary>Lists the libraries that new sessions preload because of <c>ALTER DATABASE</c> or <c>ALTER
+    /// ROLE</c>.</summary>
     private const string Preloaded = """
         select case when found[1] = 'local' and name !~ '/' then '$libdir/plugins/' else '' end || name
         from pg_db_role_setting, unnest(setconfig) setting,
@@ -17,7 +18,7 @@ internal static class NeededLibraries
 
     private const string OfFunctions = "select distinct probin from pg_proc";
 
-    /// <summary>Of all databases.</summary>
+    /// <summary>Finds a missing library that sessions preload, in any database.</summary>
     /// <returns>A clause with the remedy; null: none is missing.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<string?> OfSessionsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
@@ -25,7 +26,7 @@ internal static class NeededLibraries
             ? $"it refuses sessions that preload the library {library}; install that library"
             : null;
 
-    /// <summary>Of the database of that session.</summary>
+    /// <summary>Finds a missing library that functions need, in the database of the session.</summary>
     /// <inheritdoc cref="OfSessionsAsync"/>
     public static async Task<string?> OfFunctionsAsync(
         DatabaseSession session,
@@ -36,7 +37,8 @@ internal static class NeededLibraries
             ? $"it lacks the library {library}, which functions in the database {database} need; install its package"
             : null;
 
-    /// <summary>Looks wherever one of the versions 13 to 18 would.</summary>
+    /// <summary>A query for the first missing library. It searches wherever one of the versions 13 to 18
+    /// would.</summary>
     private static string FirstMissing(string names) =>
         $"""
             with needed(name) as ({names}),

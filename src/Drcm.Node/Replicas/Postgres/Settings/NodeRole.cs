@@ -3,24 +3,27 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>The role with which other nodes copy the data and receive WAL. It is in the data, so each primary has
-/// it.</summary>
+/// <summary>Maintains the PostgreSQL role <c>drcm</c>, with which other nodes take base backups and receive WAL. Roles
+/// are replicated, so each later primary has it.</summary>
 internal static class NodeRole
 {
     private const int Rounds = 4096;
     private const int SaltBytes = 16;
 
-    /// <summary><c>pg_rewind</c> needs the functions for files, and <see cref="ReplicaComparison"/> the
-    /// rules.</summary>
+    /// <summary>Returns a row if the role has its password and privileges. <c>pg_rewind</c> needs the functions for
+    /// files, and <see cref="ReplicaComparison"/> needs <c>pg_hba_file_rules</c>.</summary>
     private const string IsRight = """
         select 1 from pg_authid where rolname = 'drcm' and rolpassword = $1 and rolcanlogin and rolreplication
           and coalesce(rolvaliduntil, 'infinity') = 'infinity' and rolconnlimit = -1
-          and has_database_privilege(oid, 'postgres', 'connect') and has_database_privilege(oid, 'postgres', 'temporary')
+          and has_database_privilege(oid, 'postgres', 'connect')
+          and has_database_privilege(oid, 'postgres', 'temporary')
           and has_function_privilege(oid, 'pg_read_binary_file(text, bigint, bigint, boolean)', 'execute')
-          and has_table_privilege(oid, 'pg_hba_file_rules', 'select') and has_function_privilege(oid, 'pg_hba_file_rules()', 'execute')
+          and has_table_privilege(oid, 'pg_hba_file_rules', 'select')
+          and has_function_privilege(oid, 'pg_hba_file_rules()', 'execute')
         """;
 
-    /// <summary>Does not wait for replicas, because they may need the new password to connect.</summary>
+    /// <summary>Creates or corrects the role. The commit does not wait for replicas, because they may need the new
+    /// password to connect.</summary>
     private const string Correct = """
         do $drcm$ begin
           perform set_config('synchronous_commit', 'local', true);
@@ -28,13 +31,15 @@ internal static class NodeRole
           alter role drcm login replication connection limit -1 valid until 'infinity' password 'VERIFIER';
           grant connect, temporary on database postgres to drcm;
           grant pg_read_all_stats to drcm;
-          grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
+          grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
+            pg_read_binary_file(text),
             pg_read_binary_file(text, bigint, bigint, boolean), pg_hba_file_rules() to drcm;
           grant select on pg_hba_file_rules to drcm;
         end $drcm$
         """;
 
-    /// <summary>Each release has given its role these rights, and a dump keeps them.</summary>
+    /// <summary>Returns a row if somebody else has created a role of this name. Each release of drcm has given its role
+    /// these rights, and a dump keeps them.</summary>
     private const string IsForeign = """
         select 1 from pg_roles r where rolname = 'drcm' and not (rolreplication and not rolsuper
           and exists (select from pg_auth_members where member = r.oid and roleid = 'pg_read_all_stats'::regrole))
@@ -60,8 +65,8 @@ internal static class NodeRole
             );
     }
 
-    /// <summary>What PostgreSQL stores in place of the password (RFC 5802). So the password is in no log, and can be
-    /// compared. The salt follows from the password, which nobody can guess.</summary>
+    /// <summary>The SCRAM verifier, which PostgreSQL stores in place of the password (RFC 5802). So the password is in
+    /// no log, and can be compared. The salt is derived from the password, which nobody can guess.</summary>
     internal static string VerifierOf(string password)
     {
         var secret = Encoding.UTF8.GetBytes(password);

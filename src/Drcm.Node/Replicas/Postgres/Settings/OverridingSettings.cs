@@ -3,9 +3,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Settings that only drcm may decide, in <c>postgresql.auto.conf</c>. PostgreSQL reads that file last, so
-/// they would override drcm's. <c>ALTER SYSTEM</c> writes it, and so do <c>pg_basebackup -R</c> and other managers of
-/// replicas.</summary>
+/// <summary>Finds and disables settings in <c>postgresql.auto.conf</c> that only drcm may decide. PostgreSQL reads that
+/// file last, so they would override drcm's. <c>ALTER SYSTEM</c> writes it, and so do <c>pg_basebackup -R</c> and other
+/// managers of replicas.</summary>
 internal static class OverridingSettings
 {
     private const string FileName = "postgresql.auto.conf";
@@ -18,15 +18,15 @@ internal static class OverridingSettings
         "select 1 where '' <> "
         + string.Join(" || ", PostgresSections.OfRestores.Select(n => $"current_setting('{n}')"));
 
-    /// <summary>A condition for the rows of <c>pg_settings</c>.</summary>
+    /// <summary>An SQL condition that selects the overriding settings in <c>pg_settings</c>.</summary>
     public static string Condition { get; } =
         $"name in ({string.Join(", ", Names.Select(n => $"'{n}'"))}) and sourcefile like '%/{FileName}'";
 
-    /// <summary>The names of those that are in the file.</summary>
+    /// <summary>The names of the overriding settings in the file.</summary>
     public static ImmutableArray<string> In(DatabaseFiles files) =>
         [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
 
-    /// <summary>Turns their lines into comments, before the server starts or reads its settings again.</summary>
+    /// <summary>Turns the overriding settings into comments, before the server starts or reloads.</summary>
     /// <returns>Whether there were any.</returns>
     /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
     public static bool Remove(DatabaseFiles files, Action<string>? notice)
@@ -52,7 +52,8 @@ internal static class OverridingSettings
 
     public static string NameOf(string line) => line.TrimStart().Split('=', ' ', '\t')[0].ToLowerInvariant();
 
-    /// <summary>Each byte stays as it is, whatever the encoding of the values.</summary>
+    /// <summary>Reads the file as Latin-1, so that each byte is preserved, whatever the encoding of the
+    /// values.</summary>
     private static string[] Lines(DatabaseFiles files) =>
         files
             .Owner.Read(() =>

@@ -4,7 +4,8 @@ using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Whether the other nodes would accept this server as their primary, if cm.cfg demands TLS.</summary>
+/// <summary>Checks that replicas could connect to this node's server as their primary, if cm.cfg demands TLS. The node
+/// connects to itself as they would.</summary>
 internal static class OwnTls
 {
     public const string Off = "set ssl = on, with a key and a certificate: replication_tls lets no replica connect";

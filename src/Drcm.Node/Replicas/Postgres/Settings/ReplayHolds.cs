@@ -3,28 +3,30 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Ends a pause and a delay of the replay. Such a replica still confirms commits. But a takeover would first
-/// have to replay them all, and it connects to no new primary.</summary>
+/// <summary>Resumes a replica's paused WAL replay and removes an apply delay, except in maintenance. Such a replica
+/// still confirms commits. But a takeover would first have to replay them all, and the replica connects to no new
+/// primary.</summary>
 internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
 {
     public const string Delay = "recovery_min_apply_delay";
 
-    /// <summary>drcm's file overrides a delay in all files but that of <c>ALTER SYSTEM</c>.</summary>
-    private static readonly string Question = $"""
+    /// <summary>Asks whether the replay is paused, and whether it is delayed. drcm's file overrides a delay in all
+    /// files but that of <c>ALTER SYSTEM</c>.</summary>
+    private static readonly string Query = $"""
         select pg_is_wal_replay_paused(),
           exists (select from pg_settings where name = '{Delay}' and setting <> '0' and {OverridingSettings.Condition})
         where pg_is_in_recovery()
         """;
 
-    /// <summary>What maintenance has left in place, as a clause; null: nothing.</summary>
+    /// <summary>The pause or delay that stays because of maintenance, as a clause; null: none.</summary>
     public string? Left { get; private set; }
 
-    /// <summary>Only for a server without a recovery target. At that one, the end of the pause is a
-    /// promotion.</summary>
+    /// <summary>Ends the pause and the delay. The server must have no recovery target: resuming at that target would
+    /// promote it.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task EndAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (isPaused, isDelayed) = await session.AskAsync(Question, cancellationToken) is [[var paused, var delayed]]
+        var (isPaused, isDelayed) = await session.AskAsync(Query, cancellationToken) is [[var paused, var delayed]]
             ? (paused == "t", delayed == "t")
             : (false, false);
         var isLeft = hold.IsOn && (isPaused || isDelayed);

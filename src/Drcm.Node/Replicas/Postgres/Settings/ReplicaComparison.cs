@@ -3,17 +3,20 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Finds what clients of the primary would miss on a replica after a takeover. None of it is in the
-/// WAL.</summary>
+/// <summary>Finds what clients of the primary would miss on this replica after a takeover: TLS, listen addresses,
+/// libraries, locales, lines of <c>pg_hba.conf</c> and settings. None of these is in the WAL.</summary>
 internal sealed class ReplicaComparison(ReplicaContext context)
 {
-    /// <summary>Each needs a session.</summary>
+    /// <summary>The most databases that are checked, because each needs a session.</summary>
     private const int DatabasesMax = 20;
 
-    /// <summary>Lines for replication name other nodes. Options may have a password.</summary>
+    /// <summary>Lists the rules of <c>pg_hba.conf</c>. It omits lines for replication, which name other nodes, and
+    /// options, which may have a password.</summary>
     private const string Access = $"""
-        select concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','), address, netmask, auth_method)
-        from pg_hba_file_rules where error is null and database <> array['replication'] and user_name <> array['{PrimaryAddress.Role}']
+        select concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','),
+          address, netmask, auth_method)
+        from pg_hba_file_rules
+        where error is null and database <> array['replication'] and user_name <> array['{PrimaryAddress.Role}']
         """;
 
     private const string Altered =
@@ -26,7 +29,7 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         group by 2, 3 having not bool_or(datname = current_database()) order by 1 limit {DatabasesMax}
         """;
 
-    /// <summary>The newest first.</summary>
+    /// <summary>Lists the databases, the newest first.</summary>
     private static readonly string Databases = $"""
         select datname from pg_database where datallowconn and not datistemplate order by oid desc limit {DatabasesMax}
         """;
@@ -39,7 +42,8 @@ internal sealed class ReplicaComparison(ReplicaContext context)
     /// <summary>At the last check, the server did not meet <c>replication_tls</c>.</summary>
     public bool IsTlsRefused { get; private set; }
 
-    /// <summary>A clause with the remedy; null: nothing is known.</summary>
+    /// <summary>The first difference from the primary that matters, as a clause with the remedy; null: none is
+    /// known.</summary>
     /// <exception cref="DatabaseException">A server does not answer.</exception>
     public async Task<string?> WhyNotAlikeAsync(
         Postmaster server,
@@ -90,7 +94,8 @@ internal sealed class ReplicaComparison(ReplicaContext context)
                 );
     }
 
-    /// <summary>A clause with the remedy; null: the host has what sessions need in all databases.</summary>
+    /// <summary>Why this server would refuse clients or replicas, as a clause with the remedy; null: the host has what
+    /// sessions need in all databases.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<string?> WhyClosedAsync(
         Postmaster server,
@@ -102,8 +107,8 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         IsTlsRefused = distrusted is not null;
         if (IsTlsRefused)
             return distrusted;
-        if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(context.Clients()) is { } deaf)
-            return deaf;
+        if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(context.Clients()) is { } notListening)
+            return notListening;
         if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused)
             return refused;
         foreach (var row in await own.AskAsync(Locales, cancellationToken))

@@ -3,18 +3,19 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Replication slots on a primary. A slot has one connection at a time, so that its copy counts once (rule 7).
-/// Nobody needs the WAL that it keeps.</summary>
+/// <summary>Creates and removes the replication slots of drcm's replicas on a primary. A slot allows one connection at
+/// a time, so no replica counts twice when commits wait for several (rule 7). Nobody needs the WAL that these slots
+/// keep.</summary>
 internal sealed class ReplicaSlots
 {
     private const string Prefix = "drcm_";
 
-    /// <summary>Of the part of a copy's name that no other copy has. Names of slots allow fewer characters than those
-    /// of nodes.</summary>
+    /// <summary>Length of the unique part of a replica's name. Only that part is used, because names of slots allow
+    /// fewer characters than those of nodes.</summary>
     private const int IdChars = 8;
 
-    /// <summary>PostgreSQL notices the end of a host after a minute, and until then refuses the next
-    /// connection.</summary>
+    /// <summary>Ends the connection that holds a slot. PostgreSQL notices a dead host only after a minute, and until
+    /// then refuses the next connection.</summary>
     private const string Free =
         "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = $1 and active";
 
@@ -23,7 +24,8 @@ internal sealed class ReplicaSlots
             + "wal_status = 'lost'";
 
     private const string Create = """
-        select pg_create_physical_replication_slot($1) where not exists (select from pg_replication_slots where slot_name = $1)
+        select pg_create_physical_replication_slot($1)
+        where not exists (select from pg_replication_slots where slot_name = $1)
         """;
 
     private const string Unused = $$"""
@@ -36,7 +38,8 @@ internal sealed class ReplicaSlots
 
     private string[] _unused = [];
 
-    /// <returns>Empty: the copy needs none.</returns>
+    /// <summary>The name of a replica's slot.</summary>
+    /// <returns>Empty: the replica needs none.</returns>
     public static string Of(string copy) =>
         ReplicaName.HasSlot(copy) ? Prefix + copy[..^ReplicaName.WithSlot.Length][^IdChars..] : "";
 
@@ -57,8 +60,8 @@ internal sealed class ReplicaSlots
             _ = await session.AskAsync(statement, cancellationToken, slot);
     }
 
-    /// <summary>Removes the slots of copies that have left the list. A replica makes its slot just before it connects,
-    /// so only one that was unused the last time, too, is removed.</summary>
+    /// <summary>Removes the slots of replicas that are no longer synchronous. A replica creates its slot just before it
+    /// connects, so a slot is removed only if it was unused at the previous call too.</summary>
     /// <param name="session">On this primary.</param>
     /// <exception cref="DatabaseException">The server refuses; it may be repeated.</exception>
     public async Task RemoveUnusedAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
@@ -70,7 +73,7 @@ internal sealed class ReplicaSlots
         _unused = unused;
     }
 
-    /// <summary>Removes all of them while the server is stopped, as <c>pg_rewind</c> and <c>pg_basebackup</c>
+    /// <summary>Removes all of drcm's slots while the server is stopped, as <c>pg_rewind</c> and <c>pg_basebackup</c>
     /// do.</summary>
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void RemoveAll(DatabaseFiles files)

@@ -3,8 +3,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Settings by others that keep a server from its work under drcm, each as a sentence with its place and a
-/// remedy.</summary>
+/// <summary>Finds PostgreSQL settings that break replication, lose commits or override drcm. Each problem is a sentence
+/// with the place of the setting and a remedy.</summary>
 internal static class SettingFaults
 {
     private const string LosesRows = "a takeover loses rows";
@@ -25,40 +25,53 @@ internal static class SettingFaults
         from pg_hba_file_rules r where error is not null
         """;
 
-    /// <summary>A server that drcm has not started yet loses the overriding settings then.</summary>
+    /// <summary>Finds settings that override drcm, endanger the data or prevent replication. Overrides count only on a
+    /// server that drcm has started, because that start removes them.</summary>
     private static readonly string Unfit = $"""
         select case
-          when {OverridingSettings.Condition} then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
+          when {OverridingSettings.Condition}
+            then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
             || case name when 'synchronous_standby_names' then ', so {LosesRows}' else '' end
-          when name in ('fsync', 'full_page_writes') then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
+          when name in ('fsync', 'full_page_writes')
+            then 'set ' || name || ' = on' || place || ', or a power cut destroys the data'
           else 'set ' || name || ' = ' || needed || place || ' and restart PostgreSQL, or no replica connects' end,
           name = 'synchronous_standby_names'
-        from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed, sourcefile, sourceline,
+        from (select name, setting, case name when 'wal_level' then 'replica' else $1 end as needed,
+            sourcefile, sourceline,
             case when sourcefile like '%/drcm_cluster.conf' then ' in cm.cfg'
               else coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') end as place
           from pg_settings) s
         where ({OverridingSettings.Condition} and current_setting('config_file') like '%/drcm.conf')
           or (name in ('fsync', 'full_page_writes') and setting = 'off')
-          or (name = 'wal_level' and setting = 'minimal') or (name in ('max_wal_senders', 'max_replication_slots') and setting::int < $1::int)
+          or (name = 'wal_level' and setting = 'minimal')
+          or (name in ('max_wal_senders', 'max_replication_slots') and setting::int < $1::int)
         """;
 
-    /// <summary>drcm's own sessions always wait, so the value for clients is read from the files.</summary>
+    /// <summary>Finds a <c>synchronous_commit</c> that does not wait for replicas. drcm's own sessions always wait, so
+    /// the value for clients is read from the files.</summary>
     private const string AsyncCommits = $"""
         select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or {LosesRows}'
-        from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f where lower(setting) in {DoesNotWait}
+        from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f
+        where lower(setting) in {DoesNotWait}
         """;
 
     private const string DoesNotWait = "('off', 'false', 'no', '0', 'local', 'remote_write')";
 
-    /// <summary>They are in the data, so only the primary reports them.</summary>
+    /// <summary>Finds roles and databases whose commits do not wait. Their settings are replicated, so only the primary
+    /// reports them.</summary>
     private const string AsyncRoles = $"""
-        select '{LosesRows} of ' || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname), case when setrole = 0 and setdatabase = 0 then 'all roles' end)
+        select '{LosesRows} of '
+          || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname),
+            case when setrole = 0 and setdatabase = 0 then 'all roles' end)
           || ', which has ' || s || '; RESET it'
-        from pg_db_role_setting left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
-        where starts_with(s, 'synchronous_commit=') and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1
+        from pg_db_role_setting left join pg_roles r on r.oid = setrole
+          left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
+        where starts_with(s, 'synchronous_commit=')
+          and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1
         """;
 
-    /// <summary>A subscription has its own value, by default <c>off</c>. No row is sent to it twice.</summary>
+    /// <summary>Finds subscriptions whose commits do not wait. Each has its own <c>synchronous_commit</c>, by default
+    /// <c>off</c>, and its publisher does not send a lost commit again.</summary>
     private const string AsyncSubscriptions = $"""
         select '{LosesRows} of a subscription; in database ' || quote_ident(datname) || ', run ALTER SUBSCRIPTION '
           || quote_ident(subname) || ' SET (synchronous_commit = on)'
@@ -66,13 +79,15 @@ internal static class SettingFaults
         where subenabled and lower(subsynccommit) in {DoesNotWait} and not pg_is_in_recovery() order by 1
         """;
 
-    /// <summary>A replica needs at least the values of its WAL, and drcm starts each server as a replica.</summary>
+    /// <summary>Finds <see cref="ServerLimits"/> that were lowered in the files. A replica needs at least the values of
+    /// its WAL, and drcm starts each server as a replica.</summary>
     private static readonly string Lowered = $"""
         select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
           || ', or lower it on all nodes with drcm postgres restart --all'
         from (select distinct on (name) * from pg_file_settings order by name, seqno desc) f
         join pg_settings s using (name)
-        where name in {ServerLimits.Names} and case when f.setting ~ '^[0-9]+$' then f.setting::numeric < s.setting::int end
+        where name in {ServerLimits.Names}
+          and case when f.setting ~ '^[0-9]+$' then f.setting::numeric < s.setting::int end
           and f.sourcefile not like '%/drcm_cluster.conf'
         """;
 
@@ -87,7 +102,8 @@ internal static class SettingFaults
         where lower(name) = 'port' order by seqno desc limit 1
         """;
 
-    /// <summary>They would leave with the data directory that a new copy replaces.</summary>
+    /// <summary>Finds tablespaces inside the data directory. They would be moved away with it when a base backup
+    /// replaces it.</summary>
     private const string Tablespaces = """
         select 'move the tables in ' || string_agg(place, ', ') || ' to another tablespace, and drop theirs: '
           || 'drcm cannot copy a tablespace inside the data directory'
@@ -127,13 +143,14 @@ internal static class SettingFaults
         );
         if (
             address is not null
-            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } deaf
+            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } notListening
         )
-            found.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, deaf));
+            found.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, notListening));
         return [.. found];
     }
 
-    /// <summary>Standbys look for their primary at the port that the daemon has found at its start.</summary>
+    /// <summary>Finds a changed port in the files. Replicas connect to the port that the daemon has found at its
+    /// start.</summary>
     /// <returns>A clause with the remedy; null: the files still have that port.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<string?> OfPortAsync(
@@ -147,8 +164,8 @@ internal static class SettingFaults
                 + $"postgres:{database}, restart drcm on each node, then drcm resource start"
             : null;
 
-    /// <summary>Files, roles, databases and subscriptions whose commits do not wait for a replica. A site may want
-    /// that, so <c>init</c> does not refuse them.</summary>
+    /// <summary>Finds files, roles, databases and subscriptions whose commits do not wait for a replica. An
+    /// administrator may want that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static Task<List<ReplicaProblem>> OfCommitsAsync(
         DatabaseSession session,

@@ -4,8 +4,9 @@ using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>The key and the certificates of a server with <c>ssl = on</c>. It runs on with those that it has read, but
-/// does not start without them. A renewal often leaves them to root, on all nodes at once.</summary>
+/// <summary>Checks that a server with <c>ssl = on</c> can still read its key and certificates. A running server keeps
+/// those that it has read, but does not start without them. A renewal often leaves them to root, on all nodes at
+/// once.</summary>
 internal static class TlsFiles
 {
     private const string Key = "ssl_key_file";
@@ -41,7 +42,8 @@ internal static class TlsFiles
         return null;
     }
 
-    /// <summary>The server itself tries, because it has the groups of its user, such as <c>ssl-cert</c>.</summary>
+    /// <summary>The remedy if the file cannot be read; null: it can. The server itself tries, because it has the groups
+    /// of its user, such as <c>ssl-cert</c>.</summary>
     private static async Task<string?> RemedyForReadingAsync(
         DatabaseSession session,
         string path,
@@ -63,7 +65,8 @@ internal static class TlsFiles
         }
     }
 
-    /// <summary>PostgreSQL refuses a key that others may use. Only root may share it with its group.</summary>
+    /// <summary>The remedy if the key's permissions are too wide; otherwise null. PostgreSQL refuses a key that others
+    /// may use. Only root may share it with its group.</summary>
     private static string? RemedyForMode(string path)
     {
         var isOfRoot = FileFacts.Of(path)?.User == 0;

@@ -4,11 +4,11 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Keeps <see cref="WantedSlots"/> on this node, so that their consumers continue after a takeover. A failure
-/// here is reported, and holds up nothing else.</summary>
+/// <summary>Maintains the replication slots that cm.cfg asks for (<see cref="WantedSlots"/>) on this node, so that
+/// their consumers continue after a takeover. A failure here is reported, and delays nothing else.</summary>
 internal sealed class UserSlots(ReplicaContext context)
 {
-    /// <summary>Their names are in each keep-alive.</summary>
+    /// <summary>The most slots that <see cref="Left"/> names, because it is sent in each keep-alive.</summary>
     private const int NamedMax = 4;
 
     private const string Create = """
@@ -16,7 +16,7 @@ internal sealed class UserSlots(ReplicaContext context)
         where not exists (select from pg_replication_slots where slot_name = $1)
         """;
 
-    /// <summary>Older versions lack some columns.</summary>
+    /// <summary>Lists the user slots. It reads some columns through JSON, because older versions lack them.</summary>
     private const string All = """
         select slot_name, slot_type = 'physical', coalesce(restart_lsn::text, ''), j ->> 'failover', j ->> 'synced',
           not temporary and wal_status is distinct from 'lost' and j ->> 'invalidation_reason' is null
@@ -30,22 +30,23 @@ internal sealed class UserSlots(ReplicaContext context)
         where slot_name = $1 and not active and restart_lsn < least($2::pg_lsn, pg_last_wal_replay_lsn())
         """;
 
-    /// <summary>Each look is a session on the primary.</summary>
+    /// <summary>Time between polls of the primary's slots. Each poll opens a session there.</summary>
     private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(5);
 
     private long? _followedAt;
 
-    /// <summary>A primary: see <see cref="ReplicaReport.UserSlots"/>.</summary>
+    /// <summary>On a primary: the slots that a takeover would lose; see
+    /// <see cref="ReplicaReport.UserSlots"/>.</summary>
     public string Left { get; private set; } = "";
 
     /// <summary>A replica: a clause about slots of the primary that it lacks; null: none is known.</summary>
     public string? Lacking { get; private set; }
 
-    /// <summary>With the remedy; null: there is none.</summary>
+    /// <summary>Why the slots are not maintained, with the remedy; null: they are.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Has logical consumers get only rows that each copy of the list has. The next primary might lack
-    /// others. Comes before the proof of that list.</summary>
+    /// <summary>On a primary: makes logical consumers get only commits that all synchronous replicas have. The next
+    /// primary might lack other commits. Call it before proving that the list is in force.</summary>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task ServeAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken) =>
         KeepAsync(
@@ -59,7 +60,7 @@ internal sealed class UserSlots(ReplicaContext context)
                 // Some versions refuse the name of a slot that does not exist.
                 foreach (var slot in held)
                     await ReplicaSlots.KeepAsync(session, slot, cancellationToken);
-                if (Hold(held))
+                if (StoreSynchronizedSlots(held))
                     await DatabaseSettings.ReloadAsync(session, cancellationToken);
                 var all = await AllAsync(session, cancellationToken);
                 string[] left = [.. all.Where(slot => !slot.IsIn(wanted)).Select(slot => slot.Name)];
@@ -70,13 +71,15 @@ internal sealed class UserSlots(ReplicaContext context)
             cancellationToken
         );
 
+    /// <summary>On a replica: advances its physical slots to the primary's positions, and notes which slots it
+    /// lacks.</summary>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task FollowAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken) =>
         KeepAsync(
             session,
             async wanted =>
             {
-                _ = Hold([]);
+                _ = StoreSynchronizedSlots([]);
                 if (!wanted.IsAny)
                     Lacking = null;
                 if (!wanted.IsAny || (_followedAt is { } at && context.Time.GetElapsedTime(at) < FollowInterval))
@@ -126,7 +129,7 @@ internal sealed class UserSlots(ReplicaContext context)
         context.Notice($"{context.Database}: the replication slot {slot.Name} is replaced by a copy of the primary's");
     }
 
-    /// <returns>Null: it does not answer now.</returns>
+    /// <returns>The primary's slots; null: it does not answer now.</returns>
     private async Task<Slot[]?> OfPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(context.LostAfter, context.Time);
@@ -143,8 +146,9 @@ internal sealed class UserSlots(ReplicaContext context)
         }
     }
 
+    /// <summary>Stores <c>synchronized_standby_slots</c>.</summary>
     /// <returns>Whether the server has to read its settings again.</returns>
-    private bool Hold(string[] slots)
+    private bool StoreSynchronizedSlots(string[] slots)
     {
         var text = slots.Length == 0 ? "" : $"synchronized_standby_slots = '{string.Join(", ", slots)}'\n";
         if (context.Files.Owner.TextOf(context.Files.SlotSettings) == text)

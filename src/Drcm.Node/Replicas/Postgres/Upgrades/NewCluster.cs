@@ -7,14 +7,15 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <summary>An empty cluster of the new version, with copies of the administrator's files.</summary>
+/// <summary>Creates the target of <c>pg_upgrade</c>: an empty PostgreSQL cluster of the new version, with the
+/// administrator's configuration files.</summary>
 internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, OwnFolders folders)
 {
     /// <summary>From this version on, <c>initdb</c> switches checksums on.</summary>
     private const int FirstWithChecksums = 18;
 
-    /// <summary>What has to be the same in both clusters.</summary>
-    private const string Question = """
+    /// <summary>Reads the options of <c>initdb</c> that have to be the same in both clusters.</summary>
+    private const string InitOptionsQuery = """
         select pg_get_userbyid(10), pg_encoding_to_char(encoding), datcollate, datctype,
           pg_size_bytes(current_setting('wal_segment_size')) >> 20, current_setting('data_checksums')
         from pg_database where datname = 'template0'
@@ -30,7 +31,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
     public async Task<(DatabaseFiles Files, string Role)> MakeAsync(CancellationToken cancellationToken)
     {
         await using var local = new LocalSession(_former);
-        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(Question, cancellationToken))[0];
+        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(InitOptionsQuery, cancellationToken))[0];
         Make(places.Data, _former.Data);
         _ = folders.Make(places.Work);
         string[] words =
@@ -56,7 +57,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         _ = await programs.RunAsync("initdb", words, Timeout, cancellationToken);
         if (places.IsOfDebian)
             Make(places.Settings, places.FormerSettings);
-        _former.Owner.Do(ReplicaSettings);
+        _former.Owner.Do(CopyConfiguration);
         return (await CheckedAsync(cancellationToken), facts[0]!);
     }
 
@@ -73,24 +74,24 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
 
     private void Make(string folder, string model)
     {
-        MakeAbove(Path.GetDirectoryName(folder)!);
+        MakeWithParents(Path.GetDirectoryName(folder)!);
         _ = folders.Make(folder);
         _former.Owner.Do(() => File.SetUnixFileMode(folder, File.GetUnixFileMode(model)));
     }
 
-    /// <summary>Everybody may enter it, as with Debian's own.</summary>
-    private void MakeAbove(string folder)
+    /// <summary>Creates a folder and its missing parents. Everybody may enter them, as with Debian's own.</summary>
+    private void MakeWithParents(string folder)
     {
         const UnixFileMode enter =
             UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
         if (Directory.Exists(folder))
             return;
-        MakeAbove(Path.GetDirectoryName(folder)!);
+        MakeWithParents(Path.GetDirectoryName(folder)!);
         _former.Owner.MakeFolder(folder);
         _former.Owner.Do(() => File.SetUnixFileMode(folder, File.GetUnixFileMode(folder) | enter));
     }
 
-    private void ReplicaSettings()
+    private void CopyConfiguration()
     {
         var entries = new UserFiles(_former);
         // Debian has these elsewhere.
@@ -110,7 +111,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             var path = Path.Combine(folder, entry.Name);
             File.Delete(path);
             UserFiles.Copy(entry, path);
-            CloseKeys(entry, path);
+            RestrictKeys(entry, path);
         }
         // What a link leads to is the administrator's.
         var own = new EnumerationOptions
@@ -122,8 +123,9 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             Rewrite(path, places.Adapted(File.ReadAllText(path, Encoding.Latin1)));
     }
 
-    /// <summary>PostgreSQL accepts a key of root that the group may read, but not such a key of its own.</summary>
-    private void CloseKeys(FileSystemInfo original, string copy)
+    /// <summary>Removes the group's access from copied private files that had another owner. PostgreSQL accepts a key
+    /// of root that the group may read, but not such a key of its own.</summary>
+    private void RestrictKeys(FileSystemInfo original, string copy)
     {
         const UnixFileMode ofGroup = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute;
         if (original.LinkTarget is not null)
@@ -131,7 +133,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         if (original is DirectoryInfo folder)
         {
             foreach (var inner in folder.GetFileSystemInfos())
-                CloseKeys(inner, Path.Combine(copy, inner.Name));
+                RestrictKeys(inner, Path.Combine(copy, inner.Name));
         }
         else if (
             FileFacts.Of(original.FullName)?.User != _former.Owner.User
@@ -148,7 +150,8 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         DurableFile.Replace(path, Encoding.Latin1.GetBytes(text), made => File.SetUnixFileMode(made, mode));
     }
 
-    /// <summary>Finds the cluster as the node will when the row names it.</summary>
+    /// <summary>Finds the new cluster as the node will when cm.cfg names it. Checks that the new version accepts the
+    /// settings, and that they lead to the new data.</summary>
     private async Task<DatabaseFiles> CheckedAsync(CancellationToken cancellationToken)
     {
         var files = await new DatabaseSearch().FindAsync(places.Cluster, cancellationToken);

@@ -7,36 +7,37 @@ using Drcm.StateMachine;
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
 /// <summary>Runs <c>pg_upgrade --link</c>. Its servers have no TCP port, and only the owner of the data reaches their
-/// sockets, so they are no primaries in the sense of rule 1.</summary>
+/// sockets. So they need no promotion in the replicated log, unlike other primaries (rule 1).</summary>
 /// <param name="role">The role that has created both clusters.</param>
 internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string work, string role)
 {
     private const string Program = "pg_upgrade";
 
-    /// <summary>Only names the sockets.</summary>
+    /// <summary>The port of the temporary servers, which only names their sockets.</summary>
     private const int Port = 50432;
 
-    /// <summary>Enough to tell the cause of a failure.</summary>
+    /// <summary>The most lines of detail in the message about a failure.</summary>
     private const int LinesMax = 12;
 
-    /// <summary>Nobody confirms commits, the archive must not get the new WAL, and errors belong into the logs of
-    /// <c>pg_upgrade</c>.</summary>
-    private const string Alone =
+    /// <summary>Options for both temporary servers: no replica confirms their commits, and their errors belong in the
+    /// logs of <c>pg_upgrade</c>.</summary>
+    private const string CommonOptions =
         "-c synchronous_standby_names= -c max_slot_wal_keep_size=-1 -c logging_collector=off "
         + "-c log_destination=stderr";
 
-    /// <summary>The former server would wait for an archive that hangs. Unlike <c>archive_mode</c>, this keeps the WAL
-    /// that is not archived, for the case that the upgrade is undone.</summary>
+    /// <summary>The option that keeps the former server from waiting for an archive that hangs. Unlike
+    /// <c>archive_mode</c>, it keeps the WAL that is not archived, in case the upgrade is undone.</summary>
     private const string KeepsWal = "-c archive_command=";
 
-    /// <summary>The time grows with the number of tables.</summary>
+    /// <summary>The timeout of <c>pg_upgrade</c>, whose duration grows with the number of tables.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(12);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The statements that bring extensions up to date, after <see cref="RunAsync"/>.</summary>
     public string[] ExtensionUpdates => LinesOf(former.Owner.TextOf(Path.Combine(work, "update_extensions.sql")));
 
-    /// <summary>While the former server runs, and has its memory.</summary>
+    /// <summary>Runs <c>pg_upgrade --check</c>. The former server still runs, so the new one gets little
+    /// memory.</summary>
     /// <exception cref="DatabaseException">The upgrade would fail.</exception>
     public Task CheckAsync(CancellationToken cancellationToken) =>
         RunAsync(["--check", "-p", $"{former.Port}"], "-c shared_buffers=32MB -c huge_pages=off", cancellationToken);
@@ -48,7 +49,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     public static async Task EndAsync(DatabaseFiles next, string work)
     {
         // All that it calls works in its folder, except for the servers.
-        while (ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, work)).ToArray() is [_, ..] left)
+        while (ProcessStat.All().Where(p => p.IsAlive && IsUpgradeProcess(p.Id, work)).ToArray() is [_, ..] left)
         {
             foreach (var process in left)
                 _ = Posix.Kill(process.Id, Posix.SigKill);
@@ -57,8 +58,9 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         await new DatabaseServer(next).StopAtOnceAsync();
     }
 
-    /// <summary>The name comes first, because the folder of another program may be on a server that hangs.</summary>
-    private static bool IsAtWork(int id, string work) =>
+    /// <summary>Whether a process belongs to this upgrade. Its name is checked first, because the working directory of
+    /// another program may be on a file server that hangs.</summary>
+    private static bool IsUpgradeProcess(int id, string work) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "")
             is Program
                 or "sh"
@@ -72,7 +74,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
 
     private async Task RunAsync(string[] options, string ofNext, CancellationToken cancellationToken)
     {
-        var (said, port) = (new StringBuilder(), former.Port == Port ? Port + 1 : Port);
+        var (output, port) = (new StringBuilder(), former.Port == Port ? Port + 1 : Port);
         string[] words =
         [
             "-C",
@@ -108,44 +110,45 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
                 words,
                 Timeout,
                 cancellationToken,
-                text => said.Append(text),
+                text => output.Append(text),
                 ofOwner: new ServerEnvironment(next).Variables
             );
         }
         catch (DatabaseException e)
         {
-            throw new DatabaseException($"{Program} has failed: {Reason(said.ToString()) ?? e.Message}", e);
+            throw new DatabaseException($"{Program} has failed: {Reason(output.ToString()) ?? e.Message}", e);
         }
     }
 
-    /// <summary>With another <c>config_file</c>, the node does not take the server for its own.</summary>
+    /// <summary>Writes the configuration of a temporary server, and returns its options. With another
+    /// <c>config_file</c>, the node does not take the server for its own.</summary>
     private string OptionsOf(DatabaseFiles files, string name)
     {
         var (settings, access) = (Path.Combine(work, $"{name}.conf"), Path.Combine(work, $"{name}_hba.conf"));
         files.Owner.Store(settings, $"include '{files.OwnSettings}'\n");
-        // The server refuses to start if it does not understand the lines of the site.
+        // The server refuses to start if it does not understand the administrator's lines.
         files.Owner.Store(access, $"local all all trust\n{files.Owner.TextOf(files.OwnAccess)}");
-        return $"-c config_file={settings} -c hba_file={access} {Alone}";
+        return $"-c config_file={settings} -c hba_file={access} {CommonOptions}";
     }
 
-    /// <summary>What it has said after the last step that worked, and what the files that it names have: they are
-    /// deleted with the new cluster.</summary>
-    private string? Reason(string said)
+    /// <summary>The cause of a failure: the output after the last successful step, and lines from the files that it
+    /// names. Those files are deleted with the new cluster.</summary>
+    private string? Reason(string output)
     {
-        var lines = LinesOf(said)
+        var lines = LinesOf(output)
             .Reverse()
             .TakeWhile(line => !line.EndsWith(" ok", StringComparison.Ordinal))
             .Reverse()
             .Where(line => line != "Failure, exiting" && !line.StartsWith("---", StringComparison.Ordinal));
-        var told = string.Join(' ', string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        var named = told.Split(' ', '"').Where(word => Path.GetExtension(word) is ".txt" or ".log").Distinct();
+        var message = string.Join(' ', string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        var named = message.Split(' ', '"').Where(word => Path.GetExtension(word) is ".txt" or ".log").Distinct();
         var details = named.SelectMany(file =>
             LinesOf(next.Owner.TextOf(Path.Combine(work, file)))
                 .Where(line => Path.GetExtension(file) == ".txt" || IsError(line))
                 .TakeLast(LinesMax)
         );
-        string[] all = [Words.Clip(told, LinesMax * 80), .. details.Take(LinesMax).Select(d => $"  {Words.Clip(d)}")];
-        return told.Length == 0 ? null : string.Join('\n', all);
+        string[] all = [Words.Clip(message, LinesMax * 80), .. details.Take(LinesMax).Select(d => $"  {Words.Clip(d)}")];
+        return message.Length == 0 ? null : string.Join('\n', all);
     }
 
     private static bool IsError(string line) =>

@@ -8,13 +8,15 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <summary>What a node can tell about an upgrade without changing anything.</summary>
+/// <summary>Checks whether this node can upgrade to a new major version of PostgreSQL, and collects warnings and tasks
+/// for the administrator. It changes nothing.</summary>
 /// <param name="own">Folders that an earlier attempt has left.</param>
 internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places, OwnFolders own)
 {
     private const string ByHand = "upgrade by hand, as the manual describes";
 
-    /// <summary>The path of a socket has at most 107 bytes, and its name is part of that.</summary>
+    /// <summary>The longest path of the work folder, which holds sockets. The path of a socket has at most 107 bytes,
+    /// and its name is part of that.</summary>
     private const int FolderBytesMax = 85;
 
     /// <summary>From this version on, <c>pg_upgrade</c> keeps most statistics.</summary>
@@ -28,16 +30,17 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         order by 1 limit 1
         """;
 
-    /// <summary>Bytes of all databases, whether it is a replica, whether it archives, and the site's slots.
-    /// </summary>
-    private const string Question = """
+    /// <summary>Reads the size of all databases, whether the server is a replica, whether it archives, and the user
+    /// slots.</summary>
+    private const string FactsQuery = """
         select sum(pg_database_size(oid))::bigint, pg_is_in_recovery(), current_setting('archive_mode') <> 'off',
           (select string_agg(slot_name, ', ' order by slot_name) from pg_replication_slots
             where not temporary and (slot_type = 'logical' or right(slot_name, 5) <> '_slot'))
         from pg_database
         """;
 
-    /// <summary>Single-user mode gives new tables the numbers of the catalogs.</summary>
+    /// <summary>Finds a user relation that was created in single-user mode, which gives it an OID in the range of the
+    /// catalogs.</summary>
     private const string EarlyTable = """
         select oid::regclass::text from pg_class where oid < 16384 and relkind in ('r', 'm', 'S', 'i')
           and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema', 'pg_toast')
@@ -47,7 +50,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The first pgBackRest that knows each version of PostgreSQL.</summary>
-    private static readonly ImmutableDictionary<int, Version> Backups = new Dictionary<int, Version>
+    private static readonly ImmutableDictionary<int, Version> PgBackRestVersions = new Dictionary<int, Version>
     {
         [14] = new(2, 35),
         [15] = new(2, 41),
@@ -66,7 +69,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         if (WhyNotPlaced() is { } why)
             throw new DatabaseException(why);
         await using var local = new LocalSession(_files);
-        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(Question, cancellationToken))[0];
+        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(FactsQuery, cancellationToken))[0];
         var (isReplica, archives) = (facts[1] == "t", facts[2] == "t");
         var backups = archives ? await PgBackRest.FindAsync(context, cancellationToken) : null;
         var bytes = isReplica ? long.Parse(facts[0]!, CultureInfo.InvariantCulture) : 0;
@@ -74,7 +77,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             ?? await WhyNoProgramsAsync(cancellationToken)
             ?? (isReplica ? null : await WhyChangesMissedAsync(local, cancellationToken))
             ?? (isReplica ? null : await WhyRowsLostAsync(local, cancellationToken))
-            ?? BaseBackup.WhyNoRoom(Above, bytes, isReplica ? "the data" : "the catalogs");
+            ?? BaseBackup.WhyNoRoom(ExistingParent, bytes, isReplica ? "the data" : "the catalogs");
         if (problem is not null)
             throw new DatabaseException(problem);
         var archive =
@@ -104,7 +107,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     /// <returns>Null: it is not known to be too old.</returns>
     internal static string? WhyTooOld(string said, int version)
     {
-        var needed = Backups.GetValueOrDefault(Math.Min(version, Backups.Keys.Max()));
+        var needed = PgBackRestVersions.GetValueOrDefault(Math.Min(version, PgBackRestVersions.Keys.Max()));
         var number = string.Concat(said.Trim().Split(' ')[^1].TakeWhile(c => c == '.' || char.IsAsciiDigit(c)));
         return Version.TryParse(number, out var present) && present < needed
             ? $"pgBackRest {present} cannot archive PostgreSQL {version}; install {needed} or newer on all hosts"
@@ -112,7 +115,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     }
 
     /// <summary>The nearest folder above the new data that exists.</summary>
-    private string Above
+    private string ExistingParent
     {
         get
         {
@@ -134,7 +137,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             return $"the path {_files.Data} may have only letters, digits and / . _ - for that; {ByHand}";
         if (places.Work.Length > FolderBytesMax)
             return $"the path {places.Work} is too long for a socket; {ByHand}";
-        if (FileFacts.Of(Above)?.Device != FileFacts.Of(_files.Data)?.Device)
+        if (FileFacts.Of(ExistingParent)?.Device != FileFacts.Of(_files.Data)?.Device)
             return $"{places.Data} would be on another file system than {_files.Data}; mount that disk above both";
         var taken = ((string[])[places.Settings, places.Data, places.Work])
             .Except(own.All.Select(f => f.Path))
@@ -153,13 +156,15 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
                 + "and its position; the manual says how to drop it and create it again without missing a row"
             : null;
 
-    /// <summary>They are the same for both versions, so drcm cannot replace the paths in them.</summary>
+    /// <summary>Warnings about settings in cm.cfg that name paths of the old cluster. Both versions share these
+    /// settings, so drcm cannot replace the paths.</summary>
     private IEnumerable<string> RowsWithFormerPlaces =>
         from row in context.WantedSettings().Settings
         where places.Adapted(row) != row
         select $"{PostgresSections.NameOf(row)} in cm.cfg names the old cluster; correct it before you delete that.";
 
-    /// <summary><c>pg_upgrade</c> leaves the files of such tables behind, and reports success.</summary>
+    /// <summary>Refuses tables that were created in single-user mode. <c>pg_upgrade</c> leaves their files behind, and
+    /// reports success.</summary>
     private async Task<string?> WhyRowsLostAsync(LocalSession local, CancellationToken cancellationToken)
     {
         var server = Postmaster.Of(_files) ?? throw new DatabaseException("PostgreSQL does not run");
@@ -183,7 +188,8 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         return null;
     }
 
-    /// <summary>The last place for programs is the same for all versions.</summary>
+    /// <summary>Checks that the new <c>pg_upgrade</c> is installed. It asks for the version, because the last folder
+    /// that is searched is the same for all versions.</summary>
     private async Task<string?> WhyNoProgramsAsync(CancellationToken cancellationToken)
     {
         var program = Path.Combine(DatabaseSearch.ProgramsOf(places.Version), "pg_upgrade");

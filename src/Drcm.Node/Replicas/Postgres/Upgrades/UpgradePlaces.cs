@@ -3,15 +3,16 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <summary>Where the new version has its files. Nothing of the former version is moved.</summary>
+/// <summary>The paths of the new PostgreSQL cluster in a major upgrade. Nothing of the former version is
+/// moved.</summary>
 /// <param name="Former">The files that are in use.</param>
-/// <param name="FormerCluster">As the row of cm.cfg has them.</param>
+/// <param name="FormerCluster">The former cluster as cm.cfg names it.</param>
 /// <param name="Version">The new major version.</param>
 internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster, int Version)
 {
     private static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The new value for the row.</summary>
+    /// <summary>The new cluster as cm.cfg will name it.</summary>
     public string Cluster => Renamed(FormerCluster);
 
     public bool IsOfDebian => !Path.IsPathRooted(FormerCluster);
@@ -21,7 +22,7 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
     /// <summary>The folder of <c>postgresql.conf</c>.</summary>
     public string Settings => IsOfDebian ? Path.Combine(DatabaseSearch.Debian, Cluster) : Data;
 
-    /// <summary>For the sockets and the messages of <c>pg_upgrade</c>.</summary>
+    /// <summary>The folder for the sockets and the logs of <c>pg_upgrade</c>.</summary>
     public string Work => WorkOf(Data);
 
     public string FormerSettings => Path.GetDirectoryName(Former.Settings)!;
@@ -48,8 +49,8 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
         return Regex.Replace(text, any, match => names[match.Value], RegexOptions.None, MatchTimeout);
     }
 
-    /// <summary>The last folder that has the name of the version gets the new one. Otherwise the path ends with it.
-    /// </summary>
+    /// <summary>The path for the new version. The last folder that is named after the former version gets the new
+    /// number. Without such a folder, the path ends with <c>-VERSION</c>.</summary>
     private string Renamed(string path)
     {
         var parts = path.TrimEnd('/').Split('/');

@@ -9,7 +9,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <param name="Cluster">The new value for the row.</param>
+/// <summary>The stored state of a major upgrade on this node.</summary>
+/// <param name="Cluster">The new cluster as cm.cfg will name it.</param>
 /// <param name="After">Log index of the promotion after which the upgrade may count; 0: it is undone.</param>
 /// <param name="Copy">Name of the upgraded data; empty: <c>pg_upgrade</c> has not touched the former ones.</param>
 /// <param name="Unit">The unit of the new cluster, if drcm masks it for this upgrade; otherwise empty.</param>
@@ -22,7 +23,8 @@ internal sealed record UpgradeNote(
     string Unit = ""
 );
 
-/// <summary>What the spool has about an upgrade, so that the node goes on or back after a power cut.</summary>
+/// <summary>Stores the state of a major upgrade in the spool, so that the node can complete or undo it after a power
+/// cut.</summary>
 internal sealed class UpgradeStateFile(ReplicaStateFile memory)
 {
     private readonly string _path = $"{memory.Path}@upgrade";
@@ -36,10 +38,11 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
             ? new UpgradeNote(cluster, data, former, index, copy, unit)
         : throw new IOException($"{_path} is damaged; remove it");
 
-    /// <summary>A record of their own, because nothing else may delete them: they may become the data in use.</summary>
-    private string Record => $"{_path}-folders";
+    /// <summary>The file that lists the upgrade's folders. It is separate, because nothing else may delete them: they
+    /// may become the data in use.</summary>
+    private string FolderListPath => $"{_path}-folders";
 
-    public OwnFolders FoldersOf(Account owner) => new(Record, owner, _ => { });
+    public OwnFolders FoldersOf(Account owner) => new(FolderListPath, owner, _ => { });
 
     /// <exception cref="IOException">Not stored: the former note counts.</exception>
     public void Store(UpgradeNote note) =>
@@ -53,19 +56,20 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
             )
         );
 
-    /// <summary>Nothing deletes the folders that are left.</summary>
+    /// <summary>Deletes the note and the list of folders. Nothing deletes the remaining folders afterwards.</summary>
     /// <exception cref="IOException">It may still be noted.</exception>
     public void Forget()
     {
-        foreach (var path in (string[])[Record, _path])
+        foreach (var path in (string[])[FolderListPath, _path])
         {
             File.Delete(path);
             DurableFile.FlushDirectory(Path.GetDirectoryName(path)!);
         }
     }
 
-    /// <summary>Before a node looks for the files of a row: if that names the new cluster, the former one is left to
-    /// the administrator, and the copy gets a new name (rule 7).</summary>
+    /// <summary>Completes the upgrade if cm.cfg names the new cluster: the former data are left to the administrator,
+    /// and the copy gets a new name, so that it cannot pass for them (rule 7). Call it before searching for the
+    /// database's files.</summary>
     /// <exception cref="IOException">Not all is done; it may be repeated.</exception>
     public async Task TakeOverAsync(PostgresDefinition row, DataSafety safety, Action<string> notice)
     {

@@ -10,50 +10,53 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <summary>Upgrades PostgreSQL with <c>pg_upgrade</c>. Thread-safe.</summary>
+/// <summary>Carries out this node's part of a major upgrade of PostgreSQL. It prepares an empty cluster while the
+/// database runs, and runs <c>pg_upgrade</c> on the stopped primary. An upgrade that fails, or that the replicated log
+/// does not accept, is undone. Thread-safe.</summary>
 /// <param name="dataLock">The lock on the data directory, which the orders of the log take too.</param>
 /// <param name="stoppedAfter">The last promotion, if the order to stop is the newest one and is done.</param>
 internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, Func<LogIndex?> stoppedAfter)
     : IUpgrader,
         IAsyncDisposable
 {
-    /// <summary>The node of the job may have read of the stop before this one.</summary>
+    /// <summary>How long to wait for the local server to stop. The node that runs the job may have applied the order to
+    /// stop before this node.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>So many statements for extensions are shown.</summary>
+    /// <summary>The most statements for updating extensions that are shown.</summary>
     private const int UpdatesMax = 40;
 
     private readonly DatabaseFiles _files = context.Files;
-    private readonly UpgradeStateFile _memory = new(context.Memory);
+    private readonly UpgradeStateFile _stateFile = new(context.Memory);
     private readonly CancellationTokenSource _end = new();
 
-    /// <summary>For the new cluster. No order waits for it.</summary>
-    private readonly SemaphoreSlim _making = new(1);
+    /// <summary>The lock on the new cluster. No order waits for it.</summary>
+    private readonly SemaphoreSlim _newClusterLock = new(1);
     private volatile CancellationTokenSource? _running;
     private volatile Prepared? _prepared;
 
-    private OwnFolders Folders => _memory.FoldersOf(_files.Owner);
+    private OwnFolders Folders => _stateFile.FoldersOf(_files.Owner);
 
     public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
-        MakingAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_end.Token));
+        WithLockAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_end.Token));
 
     public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) =>
-        MakingAsync(async () =>
+        WithLockAsync(async () =>
         {
             var places = PlacesOf(goal);
             var facts = await new UpgradeCheck(context, places, Folders).RunAsync(_end.Token);
             await RemoveAsync();
             var unit = context.Unit is null ? null : DistributionUnit.Of(places.Cluster);
             var masked = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
-            _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
+            _stateFile.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
             if (masked.Length > 0)
                 await DistributionUnit.MaskAsync(context, masked, _end.Token);
             var cluster = new NewCluster(context, places, Folders);
             var (files, role) = await cluster.MakeAsync(_end.Token);
             var program = new PgUpgrade(_files, files, places.Work, role);
             await program.CheckAsync(_end.Token);
-            // Without them, the empty cluster counts as no copy.
+            // Without drcm's settings, the empty cluster counts as no copy.
             DatabaseSettings.Remove(files);
             _prepared = new Prepared(goal, files, program);
             var left = cluster.LeftOut().Select(name => $"{name} in {_files.Data} is not copied to the new version.");
@@ -61,9 +64,9 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         });
 
     public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) =>
-        MakingAsync(async () =>
+        WithLockAsync(async () =>
         {
-            if (_prepared is not { } prepared || prepared.Goal != goal || _memory.Note is not { Copy: "" } note)
+            if (_prepared is not { } prepared || prepared.Goal != goal || _stateFile.Note is not { Copy: "" } note)
                 throw new DatabaseException("its daemon has restarted since the checks");
             _prepared = null;
             var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
@@ -89,7 +92,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             }
         });
 
-    public Task DiscardAsync() => MakingAsync(RemoveAsync);
+    public Task DiscardAsync() => WithLockAsync(RemoveAsync);
 
     /// <summary>Cancels a running upgrade, so that it releases the lock on the data directory.</summary>
     public Task CancelAsync() => _running?.CancelAsync() ?? Task.CompletedTask;
@@ -100,22 +103,22 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         // A takeover must not wait for the deletion.
         if (order is StopReplica)
             await TidyAsync(long.MaxValue);
-        else if (order is (Serve or Follow) and { History: [.., var last] } && _memory.Note?.After < last.At.Value)
+        else if (order is (Serve or Follow) and { History: [.., var last] } && _stateFile.Note?.After < last.At.Value)
             _ = Task.Run(() => TidyAsync(last.At.Value), CancellationToken.None);
     }
 
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
-        await _making.WaitAsync();
-        _making.Release();
+        await _newClusterLock.WaitAsync();
+        _newClusterLock.Release();
     }
 
     private UpgradePlaces PlacesOf(UpgradeGoal goal) => new(_files, context.Cluster, goal.Version);
 
-    private async Task<T> MakingAsync<T>(Func<Task<T>> work)
+    private async Task<T> WithLockAsync<T>(Func<Task<T>> work)
     {
-        await _making.WaitAsync();
+        await _newClusterLock.WaitAsync();
         try
         {
             _end.Token.ThrowIfCancellationRequested();
@@ -127,14 +130,14 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         }
         finally
         {
-            _making.Release();
+            _newClusterLock.Release();
         }
     }
 
     private async Task<UpgradeFacts> UpgradeAsync(Prepared prepared, UpgradeNote note, CancellationToken token)
     {
         var (files, isDone) = (prepared.Files, false);
-        _memory.Store(note);
+        _stateFile.Store(note);
         try
         {
             // After a power cut, the missing file must not look like a start by hand (rule 9).
@@ -170,7 +173,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     /// <exception cref="IOException">The former data are not back; it may be repeated.</exception>
     public async Task UndoAsync()
     {
-        if (_memory.Note is not { Copy.Length: > 0 } note || note.FormerData != _files.Data)
+        if (_stateFile.Note is not { Copy.Length: > 0 } note || note.FormerData != _files.Data)
             return;
         await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
         await new DatabaseServer(_files).StopAtOnceAsync();
@@ -184,22 +187,24 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         });
         new DatabaseServer(_files).StartsAsReplica();
         context.Memory.EndPromotion();
-        _memory.Store(note with { After = 0, Copy = "" });
+        _stateFile.Store(note with { After = 0, Copy = "" });
         context.Notice($"{context.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");
     }
 
-    /// <param name="promotion">The newest one of the former version.</param>
+    /// <summary>Removes a new cluster that was prepared before this promotion, unless another step holds its
+    /// lock.</summary>
+    /// <param name="promotion">Log index of the newest promotion of the former version.</param>
     private async Task TidyAsync(long promotion)
     {
-        if (_making.CurrentCount == 0)
+        if (_newClusterLock.CurrentCount == 0)
             return;
         try
         {
-            _ = await MakingAsync(async () => _memory.Note?.After < promotion && await RemoveAsync());
+            _ = await WithLockAsync(async () => _stateFile.Note?.After < promotion && await RemoveAsync());
         }
         catch (Exception e) when (e is DatabaseException or IOException)
         {
-            // The next look tries again.
+            // The next poll tries again.
         }
     }
 
@@ -207,11 +212,11 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     private async Task<bool> RemoveAsync()
     {
         _prepared = null;
-        if (_memory.Note is not { } note)
+        if (_stateFile.Note is not { } note)
             return false;
         if (note.Copy.Length > 0)
             throw new DatabaseException("an upgrade is not undone yet; repeat the command");
-        // Somebody may have put them into use under another name.
+        // Somebody may have put the new data into use under another name.
         if (FileFacts.RealPath(note.Data) != _files.Data)
         {
             if (Folders.All.Any(folder => folder.Path == note.Data))
@@ -228,7 +233,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             if (note.Unit.Length > 0)
                 await DistributionUnit.UnmaskAsync(context, note.Unit);
         }
-        _memory.Forget();
+        _stateFile.Forget();
         return true;
     }
 

@@ -4,13 +4,13 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Keeps the newest <see cref="ArchiveMark"/> in the spool. One that is lost or damaged only leads to the
-/// advice to take a backup.</summary>
+/// <summary>Stores the newest <see cref="ArchiveMark"/>, the progress of WAL archiving, in the spool. A lost or damaged
+/// file only leads to the advice to take a backup.</summary>
 internal sealed class ArchiveMarkFile(string path)
 {
     private volatile ArchiveMark? _mark = Parse(BestEffort.Read(() => File.ReadAllText(path), ""));
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>The stored mark; null: there is none.</summary>
     public ArchiveMark? Mark => _mark;
 
     /// <exception cref="IOException">Not stored: the former mark counts.</exception>

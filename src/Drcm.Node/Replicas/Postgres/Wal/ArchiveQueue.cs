@@ -52,7 +52,7 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
         }
     }
 
-    /// <summary>Queues those that the copy has.</summary>
+    /// <summary>Queues those of the wanted files that are in <c>pg_wal</c>.</summary>
     public void Add(IEnumerable<WalEnd> wanted)
     {
         foreach (var name in wanted.Where(Present().Contains).Select(Segments.NameOf))
@@ -62,7 +62,7 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
         }
     }
 
-    /// <summary>The files that the copy has.</summary>
+    /// <summary>The segments and history files in <c>pg_wal</c>.</summary>
     public HashSet<WalEnd> Present() =>
         [
             .. files
@@ -78,8 +78,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
 
     public void Remove(string name) => _ = Rename(name, Ready, Done);
 
-    /// <summary>Also removes partial segments and the files of backups, which begin with the name of a
-    /// segment.</summary>
+    /// <summary>Takes the files that the mark shows as archived out of the queue. That includes partial segments and
+    /// backup history files, which begin with the name of a segment.</summary>
     /// <returns>False: none has waited.</returns>
     public bool RemoveArchived(ArchiveMark mark)
     {
@@ -93,8 +93,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
         return names.Length > 0;
     }
 
-    /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. Copies for other
-    /// nodes are none.</summary>
+    /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. drcm's base backups
+    /// for other nodes do not count.</summary>
     public bool HasBackupSince(int timeline) =>
         Names($".backup{Done}")
             .Any(name =>

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>WAL of a former primary that the present one lacks. No replica has confirmed its commits, but somebody may
-/// ask for them: a client that cancels the wait gets no error.</summary>
+/// <summary>Saves the WAL of a former primary that the present primary lacks, before a rewind removes it. No replica
+/// has confirmed its commits, but somebody may ask for them: a client that cancels the wait gets no error.</summary>
 internal sealed class DivergedWal(ReplicaContext context)
 {
     /// <summary>Characters of the timeline and of the number in the name of a segment.</summary>
@@ -42,7 +42,8 @@ internal sealed class DivergedWal(ReplicaContext context)
         context.Safety.Retire(context.Subject, folder, why);
     }
 
-    /// <summary>The original is removed next, so the copy has to outlast a power cut.</summary>
+    /// <summary>Copies a file and flushes it. The original is removed next, so the new file has to survive a power
+    /// cut.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public static void CopyDurably(string file, string folder)
     {
@@ -53,8 +54,8 @@ internal sealed class DivergedWal(ReplicaContext context)
         DurableFile.FlushDirectory(folder);
     }
 
-    /// <summary>The name has the timeline, the upper half of the position, and the number of the segment in the lower
-    /// half.</summary>
+    /// <summary>Whether a segment has WAL between the fork and the end. The name has the timeline, the upper half of
+    /// the position, and the number of the segment in the lower half.</summary>
     private static bool IsBetween(FileInfo segment, WalEnd fork, WalEnd end)
     {
         var timeline = Convert.ToInt32(segment.Name[..TimelineChars], 16);

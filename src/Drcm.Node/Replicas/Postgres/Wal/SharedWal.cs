@@ -8,8 +8,9 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 /// the same: a replica that somebody starts as a primary writes other records at the same positions.</summary>
 internal static class SharedWal
 {
-    /// <summary>After a promotion, the segment may be there under the next timeline, or as a partial one.</summary>
-    private const string Question = """
+    /// <summary>Returns a row if the primary's segment begins with bytes of this digest. After a promotion, the segment
+    /// may be there under the next timeline, or as a partial one.</summary>
+    private const string DigestQuery = """
         select 1 from pg_ls_dir('pg_wal', true, false) f
         where case when f ~ ('^[0-9A-F]{8}' || $1 || '([.]partial)?$')
           then encode(sha256(pg_read_binary_file('pg_wal/' || f, 0, $2::bigint, true)), 'hex') = $3 end
@@ -32,7 +33,7 @@ internal static class SharedWal
         var last = end with { Position = end.Position - 1 };
         var (name, bytes) = (segments.NameOf(last), (last.Position % segments.Bytes) + 1);
         return DigestOf(files, Path.Combine(files.Wal, name), bytes) is { } digest
-            && await primary.OneAsync(Question, cancellationToken, name[TimelineDigits..], $"{bytes}", digest)
+            && await primary.OneAsync(DigestQuery, cancellationToken, name[TimelineDigits..], $"{bytes}", digest)
                 is not null;
     }
 

@@ -10,6 +10,7 @@ internal static class TimelineFile
     private const string Ending = ".history";
     private const int SegmentNameChars = 24;
 
+    /// <summary>The positions at which the ancestors of a timeline were left.</summary>
     /// <returns>Empty: it is the first timeline, or the copy lacks the file.</returns>
     /// <exception cref="IOException">The file cannot be read. That says nothing about the history.</exception>
     public static ImmutableArray<WalEnd> ForksOf(DatabaseFiles files, int timeline) =>
@@ -49,7 +50,8 @@ internal static class TimelineFile
             .Append(1)
             .Max();
 
-    /// <summary>A replica shows the timeline of its last restartpoint, also when it replays a later one.</summary>
+    /// <summary>Corrects the timeline of a position that a replica reports. A replica shows the timeline of its last
+    /// restartpoint, also when it replays a later one.</summary>
     /// <returns>The position on the newest timeline that has begun before it, and of which the copy has WAL.</returns>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public static WalEnd Corrected(DatabaseFiles files, WalEnd shown) =>

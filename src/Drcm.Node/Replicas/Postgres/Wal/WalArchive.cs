@@ -4,29 +4,33 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a replica
-/// receives for archived, and a former primary archives nothing more (docs/internals/postgres.md).</summary>
+/// <summary>Keeps the WAL archive complete across takeovers. PostgreSQL treats all WAL that a replica receives as
+/// archived, and a former primary archives nothing more. So each primary publishes its progress as an
+/// <see cref="ArchiveMark"/>, and the next primary queues the files from that mark on
+/// (docs/internals/postgres.md).</summary>
 internal sealed class WalArchive(ReplicaContext context)
 {
-    /// <summary>A primary that is cut off may archive this many files after its last mark: 1 GB with segments of the
-    /// usual size.</summary>
+    /// <summary>How many files a primary that is cut off may have archived after its last mark: 1 GB with segments of
+    /// the usual size.</summary>
     private const int UnsureMax = 64;
 
-    /// <summary>So many files wait for a moment in any busy database.</summary>
+    /// <summary>The queue length that is normal in a busy database, and never counts as a backlog.</summary>
     private const int UsualFiles = 4;
 
-    /// <summary>Gives the file that the archive has refused last since the start of the server, unless it has taken one
-    /// afterwards. No row: drcm has nothing to do with the archive.</summary>
-    private const string Question = """
-        select case when last_failed_time > greatest(last_archived_time, pg_postmaster_start_time()) then last_failed_wal end,
+    /// <summary>Reads <c>wal_keep_size</c>, and the file that the archive has refused last since the server started,
+    /// unless one was archived afterwards. No row: <c>archive_mode</c> is not <c>on</c>, so drcm has nothing to
+    /// do.</summary>
+    private const string ArchiverQuery = """
+        select case when last_failed_time > greatest(last_archived_time, pg_postmaster_start_time())
+            then last_failed_wal end,
           pg_size_bytes(current_setting('wal_keep_size'))
         from pg_stat_archiver where current_setting('archive_mode') = 'on'
         """;
 
-    /// <summary>After a planned move, the last mark of the former primary arrives within this time.</summary>
+    /// <summary>The time within which the last mark of the former primary arrives after a switchover.</summary>
     private static readonly TimeSpan MarkTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>A former primary repeats its last mark this long, so that the next one sees it.</summary>
+    /// <summary>How long a former primary repeats its last mark, so that the next primary sees it.</summary>
     private static readonly TimeSpan LastMarkTime = TimeSpan.FromSeconds(10);
 
     private readonly ArchiveMarkFile _file = new($"{context.Memory.Path}@archive");
@@ -35,24 +39,25 @@ internal sealed class WalArchive(ReplicaContext context)
     private long? _stoppedAt;
     private long? _promotedAt;
 
-    /// <summary>Read by reports at any time.</summary>
+    /// <summary>The newest stored mark. Reports may read it at any time.</summary>
     public ArchiveMark? Mark => _file.Mark;
 
     /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>See <see cref="ReplicaReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL
-    /// until a move is done.</summary>
+    /// <summary>Whether over half of <c>wal_keep_size</c> waits for the archive
+    /// (<see cref="ReplicaReport.IsArchiveBehind"/>). The other half is for the WAL that is written until a switchover
+    /// is done.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
+    /// <summary>On a primary: updates <see cref="IsBehind"/>, and changes nothing else.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckBacklogAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         IsBehind =
-            await session.AskAsync(Question, cancellationToken) is [[_, { } kept]]
-            && BestEffort.Read(() => IsTooLong(kept), false);
+            await session.AskAsync(ArchiverQuery, cancellationToken) is [[_, { } kept]]
+            && BestEffort.Read(() => HasBacklog(kept), false);
 
-    /// <summary>A replica remembers how far the archive is.</summary>
+    /// <summary>On a replica: stores the newest mark, and takes the archived files out of the local queue.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public async Task FollowAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
@@ -67,8 +72,8 @@ internal sealed class WalArchive(ReplicaContext context)
         _ = _queue.RemoveArchived(mark);
     }
 
-    /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk
-    /// refuses, that is repeated later.</summary>
+    /// <summary>Queues the files that may not be archived, so that the first checkpoint keeps them, and then promotes.
+    /// If the disk refuses, they are queued later.</summary>
     /// <param name="session">Null: the server accepts none yet, so the files are queued later.</param>
     /// <exception cref="DatabaseException">The server does not answer, or the promotion has failed.</exception>
     public async Task PromoteAsync(Promote order, DatabaseSession? session, Func<Task> promote)
@@ -78,7 +83,7 @@ internal sealed class WalArchive(ReplicaContext context)
             mark is not null
             && mark.At != order.Entry
             && session is not null
-            && await session.AskAsync(Question, CancellationToken.None) is [_]
+            && await session.AskAsync(ArchiverQuery, CancellationToken.None) is [_]
             && BestEffort.Do(() => Queue(order, mark));
         await promote();
         _promotedAt = context.Time.GetTimestamp();
@@ -86,23 +91,24 @@ internal sealed class WalArchive(ReplicaContext context)
             _ = BestEffort.Do(() => Inherit(order, mark));
     }
 
-    /// <summary>A primary says how far the archive is.</summary>
+    /// <summary>On a primary: updates the mark, <see cref="IsBehind"/> and <see cref="Problem"/>. It skips a refused
+    /// file that the former primary may have archived.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task ServeAsync(Serve order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (
             order.History is not [.., var own]
-            || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]]
+            || await session.AskAsync(ArchiverQuery, cancellationToken) is not [[var refused, { } kept]]
         )
         {
             (Problem, IsBehind) = (null, false);
             return;
         }
-        var heard = await HeardAsync(cancellationToken);
+        var reported = await ReportedMarksAsync(cancellationToken);
         if (Mark?.At != own.At)
         {
-            var former = ArchiveMark.Newest(order, [Mark, .. heard]);
+            var former = ArchiveMark.Newest(order, [Mark, .. reported]);
             if (former is not null && former.At != own.At)
                 Queue(order, former);
             Inherit(order, former);
@@ -111,12 +117,12 @@ internal sealed class WalArchive(ReplicaContext context)
         // The last mark of the former primary may have come after the promotion.
         if (
             order.History is [.., var before, _]
-            && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last
+            && reported.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last
         )
         {
             if (_queue.RemoveArchived(last))
                 Postmaster.WakeArchiver(context.Files);
-            mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
+            mark = mark with { Doubtful = Unarchived(order, last).Take(last.Unsure).LastOrDefault() };
         }
         if (
             refused is not null
@@ -127,19 +133,19 @@ internal sealed class WalArchive(ReplicaContext context)
         )
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
-            PassOver(refused, timeline);
+            SkipRefused(refused, timeline);
         }
         if (refused is not null && !_queue.Waits(refused))
             refused = null;
         if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore))
             mark = mark with { GapBefore = 0 };
         Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
-        IsBehind = IsTooLong(kept);
+        IsBehind = HasBacklog(kept);
         Problem = ProblemOf(Mark!, refused);
     }
 
-    /// <summary>After a primary has stopped, and before it starts as a replica: its last mark. Only the file in its
-    /// hands then is unsure.</summary>
+    /// <summary>Stores the last mark of a stopped primary, before it starts as a replica. At most one queued file may
+    /// be in the archive already: the one that the archiver was working on at the stop.</summary>
     public void NoteStop()
     {
         if (
@@ -157,15 +163,15 @@ internal sealed class WalArchive(ReplicaContext context)
     private bool IsWithin(long? since, TimeSpan time) => since is { } at && context.Time.GetElapsedTime(at) < time;
 
     private async Task<ArchiveMark?> NewestAsync(ReplicaOrder order, CancellationToken cancellationToken) =>
-        ArchiveMark.Newest(order, [Mark, .. await HeardAsync(cancellationToken)]);
+        ArchiveMark.Newest(order, [Mark, .. await ReportedMarksAsync(cancellationToken)]);
 
-    private async Task<ArchiveMark?[]> HeardAsync(CancellationToken cancellationToken) =>
-        [.. (await context.ReplicaReports().WaitAsync(cancellationToken)).Select(copy => copy.Archive)];
+    private async Task<ArchiveMark?[]> ReportedMarksAsync(CancellationToken cancellationToken) =>
+        [.. (await context.ReplicaReports().WaitAsync(cancellationToken)).Select(report => report.Archive)];
 
     private void Queue(ReplicaOrder order, ArchiveMark mark)
     {
         _ = _queue.RemoveArchived(mark);
-        _queue.Add(Left(order, mark));
+        _queue.Add(Unarchived(order, mark));
     }
 
     /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if
@@ -189,14 +195,14 @@ internal sealed class WalArchive(ReplicaContext context)
         else
         {
             var present = _queue.Present();
-            var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
+            var lacking = Unarchived(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
             if (lacking != default)
                 context.Notice(
                     $"{context.Database}: the former primary had not archived all WAL up to "
                         + $"{_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup"
                 );
             // A primary in between may have left no mark.
-            var doubtful = Left(order, former)
+            var doubtful = Unarchived(order, former)
                 .Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax)
                 .LastOrDefault();
             Store(
@@ -212,7 +218,7 @@ internal sealed class WalArchive(ReplicaContext context)
     }
 
     /// <summary>The files between the mark and the newest promotion, in the order of the archiver.</summary>
-    private IEnumerable<WalEnd> Left(ReplicaOrder order, ArchiveMark mark)
+    private IEnumerable<WalEnd> Unarchived(ReplicaOrder order, ArchiveMark mark)
     {
         var from = order.History[^1].From;
         return _queue
@@ -221,9 +227,10 @@ internal sealed class WalArchive(ReplicaContext context)
             .OrderBy(f => f.Position > 0);
     }
 
-    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive
-    /// nothing after it. Nobody knows whether the archive has all of it, so it is kept.</summary>
-    private void PassOver(string refused, int timeline)
+    /// <summary>Takes a refused file out of the queue. Many archive commands refuse a file that the archive has.
+    /// PostgreSQL would retry it forever, and archive nothing after it. The archived file may be incomplete, so the
+    /// local one is set aside.</summary>
+    private void SkipRefused(string refused, int timeline)
     {
         const string reason = "the archive has refused this WAL, and may not have all of it";
         var folder = KeptData.FolderFor(context, $"{KeptData.Unarchived}{timeline}");
@@ -238,14 +245,15 @@ internal sealed class WalArchive(ReplicaContext context)
         );
     }
 
-    /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
+    /// <summary>The most urgent problem of the archive. A refused file comes first, because no backup can end while it
+    /// waits.</summary>
     private string? ProblemOf(ArchiveMark mark, string? refused) =>
         refused is not null ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
         : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
         : IsBehind ? DatabaseRemarks.ArchiveBehind
         : null;
 
-    private bool IsTooLong(string keptBytes) =>
+    private bool HasBacklog(string keptBytes) =>
         _queue.Waiting().Length
         > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);
 

@@ -96,6 +96,7 @@ internal sealed class WalReader : IDisposable
         return last.End;
     }
 
+    /// <summary>Reads the next record, and returns whether it is complete and its checksum is right.</summary>
     /// <param name="before">Position of the record before; 0: not known.</param>
     private bool ReadRecord(long before)
     {
@@ -117,9 +118,9 @@ internal sealed class WalReader : IDisposable
             var part = Take(left);
             if (part.IsEmpty)
                 return false;
-            (sum, left) = (Sum(sum, part), left - part.Length);
+            (sum, left) = (Crc(sum, part), left - part.Length);
         }
-        if (~Sum(sum, header[..ChecksumPlace]) != BinaryPrimitives.ReadUInt32LittleEndian(header[ChecksumPlace..]))
+        if (~Crc(sum, header[..ChecksumPlace]) != BinaryPrimitives.ReadUInt32LittleEndian(header[ChecksumPlace..]))
             return false;
         var unit =
             (BinaryPrimitives.ReadUInt16LittleEndian(header[16..]) & KindMask) == EndsSegment
@@ -129,7 +130,7 @@ internal sealed class WalReader : IDisposable
         return true;
     }
 
-    private static uint Sum(uint sum, ReadOnlySpan<byte> bytes)
+    private static uint Crc(uint sum, ReadOnlySpan<byte> bytes)
     {
         foreach (var value in bytes)
             sum = BitOperations.Crc32C(sum, value);
@@ -158,6 +159,7 @@ internal sealed class WalReader : IDisposable
         return true;
     }
 
+    /// <summary>Loads the page of the present position.</summary>
     /// <returns>False: the page is not there. A segment that is used again still has the pages of its former
     /// position.</returns>
     private bool Load()
@@ -175,7 +177,8 @@ internal sealed class WalReader : IDisposable
         return isThere;
     }
 
-    /// <summary>As PostgreSQL does, it takes the file of the newest timeline that has begun by then.</summary>
+    /// <summary>Opens the segment at this position. As PostgreSQL does, it takes the file of the newest timeline that
+    /// has begun by then.</summary>
     private void Open(long position)
     {
         Dispose();

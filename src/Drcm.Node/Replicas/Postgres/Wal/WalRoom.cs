@@ -4,23 +4,26 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Room on the disks of WAL and tables. Without any, PostgreSQL ends, and does not start again as a
-/// primary.</summary>
+/// <summary>Checks the free space on the disks of WAL and tables. On a full disk, PostgreSQL stops, and does not start
+/// again as a primary.</summary>
 internal static partial class WalRoom
 {
-    /// <summary>The room on a disk that has bytes, but takes no file.</summary>
+    /// <summary>The value for the free space of a disk that has bytes left, but no inodes.</summary>
     internal const long NoInodes = -1;
 
-    /// <summary>A segment that is written, the next one, and small files.</summary>
+    /// <summary>The free space that WAL needs: the present segment, the next one, and small files.</summary>
     private const long BytesMin = 48 << 20;
 
-    /// <summary>A promotion copies one segment. That is no reason to replace the new primary.</summary>
+    /// <summary>The space that a primary may lack. A promotion copies one segment, which is no reason to replace the
+    /// new primary.</summary>
     private const long PromotionBytes = 16 << 20;
 
-    /// <summary>Little, because these disks fill on all nodes at once, and clients can read until the end.</summary>
+    /// <summary>The free space that tables need. It is small, because these disks fill on all nodes at once, and
+    /// clients can read until the end.</summary>
     private const long TableBytesMin = 4 << 20;
 
-    /// <summary>A table with an index, or the files of a start.</summary>
+    /// <summary>The free inodes that are needed: enough for a table with an index, or for the files of a
+    /// start.</summary>
     private const int InodesMin = 8;
 
     /// <summary>Why writes would fail, with the remedy; null: there is room.</summary>
@@ -33,7 +36,8 @@ internal static partial class WalRoom
             .Select(folder => WhyFull(folder, free(folder)))
             .FirstOrDefault(why => why is not null);
 
-    /// <summary>A full tablespace ends a replica. On a primary, only the writes to it fail.</summary>
+    /// <summary>Whether a disk is too full for a server in this role. A full tablespace ends a replica. On a primary,
+    /// only the writes to it fail.</summary>
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
         IsTooSmall(Free(files.Wal), Tables(files).Concat(isPrimary ? [] : Tablespaces(files)).Min(Free), isPrimary);
 
@@ -50,7 +54,7 @@ internal static partial class WalRoom
             _ => $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there",
         };
 
-    /// <summary>Some sites mount a disk at <c>base</c>.</summary>
+    /// <summary>The folders of tables. Some administrators mount a separate disk at <c>base</c>.</summary>
     private static string[] Tables(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
 
     private static IEnumerable<string> Tablespaces(DatabaseFiles files) =>

@@ -3,18 +3,19 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Size and names of the files in <c>pg_wal</c>. A file stands for its timeline and its first position. That
-/// of a history file is 0.</summary>
+/// <summary>Converts between names of files in <c>pg_wal</c> and WAL positions. A file is identified by its timeline
+/// and its first position, which is 0 for a history file.</summary>
 internal sealed class WalSegments(DatabaseFiles files)
 {
     private const string History = ".history";
 
-    /// <summary>A segment has three such numbers in its name: timeline, upper half of the position, and number within
-    /// the lower half.</summary>
+    /// <summary>Hex digits of each of the three numbers in a segment's name: timeline, upper half of the position, and
+    /// number within the lower half.</summary>
     private const int Digits = 8;
 
     private long _bytes;
 
+    /// <summary>The size of a segment.</summary>
     /// <exception cref="IOException">The WAL is not there.</exception>
     public long Bytes =>
         _bytes > 0
@@ -32,6 +33,7 @@ internal sealed class WalSegments(DatabaseFiles files)
             ? $"{file.Timeline:X8}{History}"
             : $"{file.Timeline:X8}{file.Position >> 32:X8}{(uint)file.Position / Bytes:X8}";
 
+    /// <summary>The timeline and first position of the file with this name.</summary>
     /// <returns>Null: no restore needs it, as with a partial segment.</returns>
     public WalEnd? FileOf(string name) =>
         IsSegment(name) ? new WalEnd((int)Number(name, 0), (Number(name, 1) << 32) + (Number(name, 2) * Bytes))

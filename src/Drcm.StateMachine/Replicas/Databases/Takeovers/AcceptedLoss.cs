@@ -3,11 +3,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>An operator accepts the loss of rows that only lost copies have, so that another copy can continue (rule
-/// 7).</summary>
+/// <summary>Decides whether a database may continue without commits that only lost nodes have, and words the advice for
+/// that. An operator accepts the loss with <c>accept-loss</c>, or by recovering the cluster. Base backups then replace
+/// all other copies (rule 7).</summary>
 internal static class AcceptedLoss
 {
-    /// <summary>Decides about the wish of an operator.</summary>
+    /// <summary>Decides an operator's <c>accept-loss</c>: the event, or why it is refused.</summary>
     /// <param name="node">The node that is to continue with its copy.</param>
     /// <param name="heardBy">Nodes that receive messages from the last primary.</param>
     public static (ReasonedEvent? Accepted, string? WhyNot) Of(
@@ -36,8 +37,8 @@ internal static class AcceptedLoss
         );
     }
 
-    /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the
-    /// other copies continues.</summary>
+    /// <summary>Accepts the loss after an operator has recovered the cluster without the last primary. The remaining
+    /// replica with the most WAL continues.</summary>
     /// <returns>Null: that is not the case, or a node has not shown yet how much it has.</returns>
     public static ReasonedEvent? AfterRecovery(DatabaseState database, DatabaseView view)
     {
@@ -57,8 +58,8 @@ internal static class AcceptedLoss
         );
     }
 
-    /// <summary>The last primary continues after a recovery, although a lost node may have replaced it in entries that
-    /// are lost too.</summary>
+    /// <summary>Accepts the loss after a recovery that has kept the last primary. That primary continues, although a
+    /// lost node may have replaced it in entries that are lost too.</summary>
     /// <param name="lost">The lost nodes that had a copy.</param>
     /// <returns>Null: there are none, or <see cref="AfterRecovery"/> applies.</returns>
     public static ReasonedEvent? BesideLastPrimary(DatabaseState database, ImmutableArray<NodeId> lost)
@@ -86,7 +87,7 @@ internal static class AcceptedLoss
             : bytes;
     }
 
-    /// <summary>A clause that names the command; empty: it would be refused.</summary>
+    /// <summary>A clause that suggests <c>accept-loss</c>; empty: the command would be refused.</summary>
     public static string Remedy(DatabaseState database, DatabaseView view, string? lost = null)
     {
         lost ??= view.Up.Contains(database.Last.Node) ? "that copy" : database.Last.Node.Value;
@@ -101,7 +102,7 @@ internal static class AcceptedLoss
     {
         if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null)
             return "";
-        // Its position says nothing, because it is on a timeline of its own.
+        // A stray replica's position says nothing, because it is on a timeline of its own.
         var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
         var first = stray is null
             ? ""
@@ -112,18 +113,20 @@ internal static class AcceptedLoss
         string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }
 
-    /// <summary>A sentence with the remedy; null: no replica shows that the server of a lost node runs.</summary>
+    /// <summary>Why the last primary may still acknowledge commits although its node is down, with the remedy; null: no
+    /// replica receives WAL from it.</summary>
     public static string? WhyStillServing(DatabaseState database, DatabaseView view) =>
         view.StillFed(database) is [_, ..] fed && database.Last.Node is var last
             ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(fed)}, and may "
                 + $"acknowledge rows of {database.FullName}: start drcm on {last}, or switch that host off"
             : null;
 
-    /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
+    /// <summary>The replica that loses the fewest commits; null: none can continue.</summary>
     private static ReportedReplica? Best(DatabaseView view) =>
         view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
 
-    /// <summary>A sentence; null: only with a loss can a node continue.</summary>
+    /// <summary>Why a loss is needless or unsafe now, as a sentence; null: only with a loss can a node
+    /// continue.</summary>
     private static string? WhyNeedless(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> heardBy)
     {
         var (name, last) = (database.FullName, database.Last);
@@ -145,7 +148,7 @@ internal static class AcceptedLoss
             : null;
     }
 
-    /// <summary>A clause about the node; null: its copy could continue.</summary>
+    /// <summary>Why the node cannot continue with its data, as a clause; null: it can.</summary>
     private static string? WhyUnfit(DatabaseView view, NodeId node) =>
         (view.Up.Contains(node), view.Of(node)) switch
         {

@@ -3,7 +3,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rules 1 and 4: a primary that is gone, or that has stopped, is replaced, even if by itself.</summary>
+/// <summary>Begins a takeover when the primary is down, has stopped or cannot serve. All replicas then detach and
+/// report the end of their WAL (rule 4). Even a restart of the same primary needs a takeover, because a promotion
+/// allows only one start (rule 1).</summary>
 internal static class BeginTakeover
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -19,7 +21,7 @@ internal static class BeginTakeover
         );
     }
 
-    /// <summary>A clause; null: the last primary serves, or is about to.</summary>
+    /// <summary>Why the last primary has to be replaced, as a clause; null: it serves, or is about to.</summary>
     public static string? WhyReplaced(DatabaseState database, DatabaseView view)
     {
         var last = database.Last;
@@ -42,8 +44,9 @@ internal static class BeginTakeover
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
     }
 
-    /// <summary>A primary that is short of room still serves, and has more WAL than it has reported. So it is stopped
-    /// only if its replicas are enough without it.</summary>
+    /// <summary>Whether another node could replace a primary that is hung or unfit. A primary that is short of room
+    /// still serves, and has more WAL than it has reported. So it is stopped only if its replicas are enough without
+    /// it.</summary>
     private static bool HasSuccessor(DatabaseState database, DatabaseView view, ReplicaReport primary)
     {
         var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);

@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 2: commits wait for the replicas that receive and confirm the WAL of the primary, and for no
-/// others.</summary>
+/// <summary>Chooses the synchronous replicas, called the list (<c>synchronous_standby_names</c>): those that receive
+/// and confirm the primary's WAL. Each change is an entry in the replicated log (rule 2).</summary>
 internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -16,10 +16,10 @@ internal static class ChooseList
             .. view
                 .Copies.Where(c => IsReady(database, view, primary, c))
                 .Select(c => c.Report.Copy)
-                .Union(Awaited(database, view))
+                .Union(Retained(database, view))
                 .Except(primary.Stalled),
         ];
-        // A takeover would wait for a replica that cannot fall silent. It still protects the rows if no other one does.
+        // A takeover would wait for a replica that cannot detach. It still protects the commits if no other one does.
         string[] able = [.. all.Except(view.Copies.Where(c => c.Report.CannotAnswer).Select(c => c.Report.Copy))];
         var list = view.ListOf(able.Length >= view.Needed ? able : all);
         if (list == database.List || (view.IsAlways && list.Needed < view.Needed))
@@ -33,8 +33,9 @@ internal static class ChooseList
     /// <summary>The list with which a database begins. No replica has the data yet.</summary>
     public static SyncList First(bool isAlways) => isAlways ? SyncList.Closed : SyncList.Nobody;
 
-    /// <summary>Closes a list that is too short for a new configuration. <see cref="Next"/> never does, because an
-    /// earlier release may have left such a list, and an upgrade must not stop commits.</summary>
+    /// <summary>Makes all commits wait (<see cref="SyncList.Closed"/>) if the list is too short for a new
+    /// configuration. <see cref="Next"/> never does, because an earlier release may have left such a list, and an
+    /// upgrade must not stop commits.</summary>
     /// <returns>Null: the list is long enough, or the next promotion replaces it.</returns>
     public static ReasonedEvent? AtApply(DatabaseState database, bool isAlways, int needed) =>
         isAlways && database is { AwaitsPrimary: false, IsStopped: false } && database.List.IsShorterThan(needed)
@@ -44,23 +45,24 @@ internal static class ChooseList
             )
             : null;
 
-    /// <summary>The replica receives, and has read of the promotion. An older timeline could be ahead of the primary,
-    /// and would confirm what it does not have.</summary>
+    /// <summary>Whether a replica may become synchronous: it streams on the primary's timeline, and has applied the
+    /// promotion. On an older timeline it could be ahead of the primary, and would confirm commits that it does not
+    /// have.</summary>
     private static bool IsReady(
         DatabaseState database,
         DatabaseView view,
         ReplicaReport primary,
-        ReportedReplica copy
+        ReportedReplica replica
     ) =>
-        view.IsLasting(copy)
-        && copy.Node != database.Last.Node
-        && copy.Report.Receipt == StreamState.Streaming
-        && copy.Report.Entry == database.Last.At
-        && copy.Report.End.Timeline == primary.End.Timeline;
+        view.IsLasting(replica)
+        && replica.Node != database.Last.Node
+        && replica.Report.Receipt == StreamState.Streaming
+        && replica.Report.Entry == database.Last.At
+        && replica.Report.End.Timeline == primary.End.Timeline;
 
-    /// <summary>Members of the list that are not given up: their nodes are up, and they have lost the primary for a
-    /// moment at most.</summary>
-    private static IEnumerable<string> Awaited(DatabaseState database, DatabaseView view)
+    /// <summary>The synchronous replicas that stay in the list: their nodes are up, and they have lost the primary for
+    /// a moment at most.</summary>
+    private static IEnumerable<string> Retained(DatabaseState database, DatabaseView view)
     {
         // A new leader does not know yet which node has which copy.
         if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null))

@@ -3,8 +3,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Ends a takeover with a promotion (rules 4 to 6). The newest data wins, then a node that replicas
-/// can reach, then the one whose last failure is oldest, then the order of the nodes.</summary>
+/// <summary>Ends a takeover by choosing the replica to promote, among those that have detached and are proven to have
+/// every acknowledged commit (rules 4 to 6). The target of a switchover wins, then the most WAL, then a node that
+/// replicas can reach, then the one whose last failure is oldest, then the order of the nodes.</summary>
 internal static class ChoosePrimary
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -38,12 +39,12 @@ internal static class ChoosePrimary
         NodeId chosen
     ) =>
         SetBack.Finding(database, view) is { } finding ? $"{finding}; "
-        : database.Move is { } vain && vain.Node != chosen
-            ? $"{vain.Node} did not take over, "
-                + $"because {SwitchoverTarget.WhyPassedOver(database, view, answers, vain)}: "
+        : database.Move is { } move && move.Node != chosen
+            ? $"{move.Node} did not take over, "
+                + $"because {SwitchoverTarget.WhyPassedOver(database, view, answers, move)}: "
         : "";
 
-    /// <summary>A sentence; null: no promotion is held back for an answer.</summary>
+    /// <summary>Whose answer a possible promotion still waits for, as a sentence; null: none is held back.</summary>
     public static string? WhyHeldBack(DatabaseState database, DatabaseView view)
     {
         if (!database.AwaitsPrimary)
@@ -74,11 +75,12 @@ internal static class ChoosePrimary
             : null;
     }
 
-    /// <summary>The copy would be promoted now, if it had the rows.</summary>
-    public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica copy) =>
-        view.IsAble(copy) && !view.IsPassedOver(database, copy);
+    /// <summary>Whether the replica could be promoted now, if it had all commits.</summary>
+    public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica replica) =>
+        view.IsAble(replica) && !view.IsPassedOver(database, replica);
 
-    /// <summary>Rule 4: a report counts for one takeover, and only after the replication has ended.</summary>
+    /// <summary>The answers: reports of replicas that have detached for this takeover. After any other report, a
+    /// replica may have confirmed more commits (rule 4).</summary>
     private static ReportedReplica[] Answers(DatabaseState database, DatabaseView view) =>
         [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
 
@@ -91,7 +93,7 @@ internal static class ChoosePrimary
             .ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
             .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
-    /// <summary>Nodes that get time to answer before the chosen copy is promoted.</summary>
+    /// <summary>Nodes that get time to answer before the chosen replica is promoted.</summary>
     private static NodeId[] Awaited(
         DatabaseState database,
         DatabaseView view,
@@ -102,7 +104,7 @@ internal static class ChoosePrimary
         : view.TakeoverFor >= SwitchoverTarget.AnswerTime ? []
         : SetBack.Awaited(database, view, answers, chosen);
 
-    /// <summary>Those whose answers may keep a planned move from being given up.</summary>
+    /// <summary>Nodes whose answers may still let the target of a switchover be promoted.</summary>
     private static NodeId[] ForTarget(
         DatabaseState database,
         DatabaseView view,
@@ -122,7 +124,7 @@ internal static class ChoosePrimary
     {
         var own = chosen.Report;
         var history = database.Promotions.Add(new Promotion(database.TakeoverAt, chosen.Node, own.Copy, own.End));
-        // A copy that has not reported may have WAL of its own, and would confirm what it does not have.
+        // A replica that has not reported may have WAL of its own, and would confirm what it does not have.
         // After an accepted loss, all others are replaced.
         var ready = view.ListOf(
             answers

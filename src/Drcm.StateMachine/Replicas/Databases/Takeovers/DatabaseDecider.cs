@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>The leader's next decision about a database. Pure: it follows from the record and the newest
-/// reports.</summary>
+/// <summary>Makes the leader's next decision about a database: to begin a takeover, to promote, or to change the
+/// successors or the synchronous replicas. Pure: it uses only the replicated state and the newest reports.</summary>
 public static class DatabaseDecider
 {
     /// <returns>Null: nothing is to be decided now.</returns>
@@ -21,8 +21,9 @@ public static class DatabaseDecider
                 ?? ChooseList.Next(database, view);
     }
 
-    /// <summary>Rule 8: of two nodes without a witness, the lost node may have continued alone earlier. Without
-    /// successors, only the last primary can do that. An operator may know that it has not.</summary>
+    /// <summary>Whether a decision risks a split brain: of two nodes without a witness, the lost node may have
+    /// continued alone earlier (rule 8). Without successors, only the last primary can do that. An operator may know
+    /// that it has not.</summary>
     internal static bool MayOtherContinue(DatabaseState database, DatabaseView view) =>
         view is { IsAlone: true, HasWatched: false }
         && !database.Successors.IsNobody

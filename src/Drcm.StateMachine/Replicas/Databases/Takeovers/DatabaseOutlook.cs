@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>A replicated database as a node sees it: for people, metrics and alerts.</summary>
+/// <summary>The health of a replicated database, for status, metrics and alerts: which node is the primary, which could
+/// take over, and why the others could not.</summary>
 /// <param name="Nodes">The nodes of the database, in order of preference.</param>
 /// <param name="IsDecidable">True if the other voters could still decide after the last primary's host has
 /// failed.</param>
@@ -20,11 +21,10 @@ public sealed record DatabaseOutlook(
     /// <summary>The node that serves clients.</summary>
     public NodeId? Primary => State is { } state && View.Serving(state) is not null ? state.Last.Node : null;
 
-    /// <summary>The copies that could replace the primary.</summary>
+    /// <summary>The replicas on all nodes but that of the last primary.</summary>
     public IEnumerable<ReportedReplica> Others => View.Copies.Where(c => c.Node != State?.Last.Node);
 
-    /// <summary>Nodes of which one takes over if the primary's host fails now, without losing an acknowledged
-    /// row.</summary>
+    /// <summary>The candidates for a failover now that loses no acknowledged commit.</summary>
     public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
 
     /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
@@ -61,11 +61,11 @@ public sealed record DatabaseOutlook(
             [
                 .. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}",
             ];
-            NodeId[] well = [.. others.Where(node => WhyNotConfirming(node) is null)];
+            NodeId[] confirming = [.. others.Where(node => WhyNotConfirming(node) is null)];
             // A list that is too short stays while it cannot become long enough.
-            var listed = well.Count(node => View.Of(node) is not { } copy || State.List.Copies.Contains(copy.Copy));
+            var listed = confirming.Count(node => View.Of(node) is not { } report || State.List.Copies.Contains(report.Copy));
             var goOn = State.List.IsShorterThan(View.Needed) && listed >= State.List.Needed;
-            return well.Length >= View.Needed || goOn
+            return confirming.Length >= View.Needed || goOn
                 ? null
                 : $"commits of {State.FullName} wait, because sync is always: "
                     + (faults is [] ? "it is listed on too few nodes" : string.Join(", ", faults));
@@ -79,17 +79,17 @@ public sealed record DatabaseOutlook(
     /// <summary>A setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits => Primary is { } primary && View.Of(primary)!.HasAsyncCommits;
 
-    /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the
-    /// reports.</summary>
+    /// <summary>The smallest replication lag in bytes, as of the last reports; null: there is no replica, or no
+    /// primary.</summary>
     public long? Missing =>
         Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
 
-    /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown.</summary>
+    /// <summary>The replication lag of a node in bytes; null: it is unknown.</summary>
     public long? BehindOf(NodeId node) =>
         State is { } state && node != state.Last.Node && View.Up.Contains(node) ? View.Behind(state, node) : null;
 
-    /// <summary>What speaks against this node if the primary's host fails now, as in "n2 is down"; null:
-    /// nothing.</summary>
+    /// <summary>Why this node could not take over if the primary's host failed now, as in "n2 is down"; null: it
+    /// could.</summary>
     public string? WhyNotSuccessor(NodeId node)
     {
         if (State is null)
@@ -129,8 +129,8 @@ public sealed record DatabaseOutlook(
     /// <summary>The node has a replica that only an operator lets take over.</summary>
     public bool IsRemote(NodeId node) => View.Remote.Contains(node) && node != State?.Last.Node;
 
-    /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null:
-    /// nothing.</summary>
+    /// <summary>The fault that the newest reports show on a node, as in "n2 answers late", even if it could take over;
+    /// null: none.</summary>
     public string? FaultOf(NodeId node)
     {
         if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report)

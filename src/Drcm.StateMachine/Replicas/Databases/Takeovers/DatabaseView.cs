@@ -12,8 +12,8 @@ public sealed record DatabaseView
     /// <summary>Nodes of the database that are up according to the log.</summary>
     public ImmutableSortedSet<NodeId> Up { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
-    /// <summary>Nodes that are about to stop their copy: the host shuts down, or cm.cfg no longer lists it. No commit
-    /// should wait for them.</summary>
+    /// <summary>Nodes that are about to stop their replica: the host shuts down, or cm.cfg no longer lists it. No
+    /// commit should wait for them.</summary>
     public ImmutableSortedSet<NodeId> Parting { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
     /// <summary>Nodes for which no commit waits, and which take over only if an operator chooses them.</summary>
@@ -49,8 +49,8 @@ public sealed record DatabaseView
     /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
     public TimeSpan TakeoverFor { get; init; }
 
-    /// <summary>The list of these copies. Without slots, two of them could be one
-    /// (<see cref="ReplicaName.HasSlot"/>).</summary>
+    /// <summary>The synchronous list of these replicas. It demands more than one confirmation only if all have slots:
+    /// otherwise one replica could count twice (<see cref="ReplicaName.HasSlot"/>).</summary>
     public SyncList ListOf(IEnumerable<string> copies)
     {
         var all = copies.ToArray();
@@ -59,17 +59,17 @@ public sealed record DatabaseView
 
     public ReplicaReport? Of(NodeId node) => Copies.FirstOrDefault(c => c.Node == node)?.Report;
 
-    /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown. It is as old as the
-    /// reports.</summary>
+    /// <summary>The replication lag of a node in bytes, as of the last reports; null: it is unknown.</summary>
     public long? Behind(DatabaseState database, NodeId node) =>
         Of(database.Last.Node) is { } last
         && last.Copy == database.Last.Copy
-        && Of(node) is { } copy
-        && copy.End.Timeline == last.End.Timeline
-            ? Math.Max(0, last.End.Position - copy.End.Position)
+        && Of(node) is { } replica
+        && replica.End.Timeline == last.End.Timeline
+            ? Math.Max(0, last.End.Position - replica.End.Position)
             : null;
 
-    /// <summary>Ends the reason of an event that may replace the primary; empty: it has no such slots.</summary>
+    /// <summary>A clause about the user slots that a takeover loses, for the end of an event's reason; empty: there are
+    /// none.</summary>
     public static string SlotsLeft(ReplicaReport? primary) =>
         primary is { UserSlots: [_, ..] slots } ? $"; another primary will not have the replication slots {slots}" : "";
 
@@ -84,21 +84,22 @@ public sealed record DatabaseView
                     .Select(c => c.Node),
             ];
 
-    public bool IsUp(ReportedReplica copy) => Up.Contains(copy.Node);
+    public bool IsUp(ReportedReplica replica) => Up.Contains(replica.Node);
 
-    /// <summary>Commits may wait for the copy.</summary>
-    public bool IsLasting(ReportedReplica copy) =>
-        IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
+    /// <summary>Whether the replica may be synchronous: its node is up, and neither parting nor remote.</summary>
+    public bool IsLasting(ReportedReplica replica) =>
+        IsUp(replica) && !Parting.Contains(replica.Node) && !Remote.Contains(replica.Node);
 
-    /// <summary>The copy could become primary now, if it has the rows.</summary>
-    public bool IsAble(ReportedReplica copy) => IsUp(copy) && !copy.Report.IsUnable && !copy.IsSetBack;
+    /// <summary>Whether the replica is fit to become the primary now, if it has all commits.</summary>
+    public bool IsAble(ReportedReplica replica) => IsUp(replica) && !replica.Report.IsUnable && !replica.IsSetBack;
 
-    /// <summary>Rule 5: a remote copy is not promoted, unless it may be the only one with all rows. It is in S if
-    /// commits have waited for it before it became remote, or if an operator has chosen it.</summary>
-    public bool IsPassedOver(DatabaseState database, ReportedReplica copy) =>
-        Remote.Contains(copy.Node)
-        && copy.Report.Copy != database.Last.Copy
-        && !database.Successors.Copies.Contains(copy.Report.Copy);
+    /// <summary>Whether the replica is not promoted because it is remote (rule 5). The last primary and its successors
+    /// are exempt, because they may be the only ones with all commits. A remote replica is a successor if it was
+    /// synchronous before, or if an operator has chosen it.</summary>
+    public bool IsPassedOver(DatabaseState database, ReportedReplica replica) =>
+        Remote.Contains(replica.Node)
+        && replica.Report.Copy != database.Last.Copy
+        && !database.Successors.Copies.Contains(replica.Report.Copy);
 
     /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does
     /// not.</summary>
@@ -116,12 +117,13 @@ public sealed record DatabaseView
     }
 }
 
-/// <summary>A node's newest report about its copy.</summary>
+/// <summary>A node's newest report about its replica.</summary>
 public sealed record ReportedReplica(NodeId Node, ReplicaReport Report)
 {
     /// <summary>The node has been silent for half of D, and may be dead.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>The last primary has lost WAL, so its answer says nothing about acknowledged rows (rule 11).</summary>
+    /// <summary>The last primary has lost flushed WAL, so its answer proves nothing about acknowledged commits (rule
+    /// 11).</summary>
     public bool IsSetBack { get; init; }
 }

@@ -3,22 +3,25 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>An operator replaces a database by data from a backup (rule 7).</summary>
+/// <summary>Decides whether data that an operator has restored from a backup may replace a database, and on which
+/// timeline. All other copies are then given up (rule 7).</summary>
 public static class RestoredCopy
 {
-    /// <summary>The timeline whose history has the rows as they were at that time.</summary>
+    /// <summary>The timeline whose history has the data as they were at that time.</summary>
     public static int TimelineAt(DatabaseState database, DatabaseView view, DateTimeOffset time) =>
         database.Restores.FirstOrDefault(left => time < left.Until)?.Timeline ?? Present(database, view);
 
-    /// <summary>Restored data need a timeline above this one. The WAL archive would mix two with one number.</summary>
+    /// <summary>The highest timeline in use. Restored data need a higher one, because the WAL archive would mix two
+    /// timelines with one number.</summary>
     public static int HighestTimeline(DatabaseState database, DatabaseView view) =>
         view
-            .Copies.Select(copy => copy.Report.End.Timeline)
+            .Copies.Select(replica => replica.Report.End.Timeline)
             .Concat(database.IsJustRestored ? [] : database.Promotions.Select(p => p.From.Timeline + 1))
             .Append(database.Last.From.Timeline)
             .Max();
 
-    /// <summary>A sentence; null: restored data may replace the database when it has stopped.</summary>
+    /// <summary>Why a restore is refused, as a sentence; null: restored data may replace the database when it has
+    /// stopped.</summary>
     public static string? WhyNot(DatabaseState database, DatabaseView view) =>
         view.IsMaintained ? $"{database.FullName} is in maintenance; see drcm maintenance off"
         : view.IsAlone || database.IsInDoubt
@@ -26,15 +29,16 @@ public static class RestoredCopy
                 + "returns; bring it back, or give it up with drcm cluster recover"
         : null;
 
+    /// <summary>The event that puts the restored data into use, or why that is refused.</summary>
     /// <param name="source">What was restored, for the sentence.</param>
     internal static (ReasonedEvent? Used, string? WhyNot) Use(
         DatabaseState database,
         DatabaseView view,
-        ReportedReplica copy,
+        ReportedReplica replica,
         string source
     )
     {
-        var (name, node, end) = (database.FullName, copy.Node, copy.Report.End);
+        var (name, node, end) = (database.FullName, replica.Node, replica.Report.End);
         if (WhyNot(database, view) is { } why)
             return (null, why);
         if (!database.IsStopped)
@@ -47,18 +51,19 @@ public static class RestoredCopy
             database.Name,
             database.Last.At,
             node,
-            copy.Report.Copy,
+            replica.Report.Copy,
             end,
             Present(database, view)
         );
         return (new(restored, $"an operator replaced {name} by {source} on {node}: all other rows are given up"), null);
     }
 
-    /// <summary>A promotion may have taken a higher number than the next one, or may have failed.</summary>
+    /// <summary>The present timeline, according to the reports. A promotion may have taken a higher number than the
+    /// next one, or may have failed.</summary>
     private static int Present(DatabaseState database, DatabaseView view) =>
         view
-            .Copies.Where(copy => !copy.Report.IsStray)
-            .Select(copy => copy.Report.End.Timeline)
+            .Copies.Where(replica => !replica.Report.IsStray)
+            .Select(replica => replica.Report.End.Timeline)
             .Append(database.Last.From.Timeline)
             .Max();
 }

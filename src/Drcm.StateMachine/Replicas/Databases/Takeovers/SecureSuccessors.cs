@@ -3,8 +3,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 3: S becomes the list when the primary has proved that its members have all acknowledged
-/// rows.</summary>
+/// <summary>Makes the synchronous replicas the successors: the replicas that may replace the primary. The primary must
+/// first report that its commits wait for them, and that enough of them have flushed all earlier commits (rule
+/// 3).</summary>
 internal static class SecureSuccessors
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)

@@ -2,8 +2,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 11: finds a last primary that has lost flushed WAL, for example to a snapshot or a disk's cache. A
-/// primary sends only what it has flushed, so no replica can have a whole record that it lacks.</summary>
+/// <summary>Detects in a takeover that the last primary has lost flushed WAL, for example to a snapshot or a disk's
+/// cache (rule 11). A primary sends only what it has flushed, so a replica with a whole record that the primary lacks
+/// proves the loss.</summary>
 internal static class SetBack
 {
     /// <summary>The view in which the last primary <see cref="ReportedReplica.IsSetBack"/>, if the answers show that.
@@ -20,15 +21,15 @@ internal static class SetBack
             : view;
     }
 
-    /// <summary>A clause; null: no answer shows that the last primary has lost WAL.</summary>
+    /// <summary>A clause that describes the last primary's loss of WAL; null: no answer shows one.</summary>
     public static string? Finding(DatabaseState database, DatabaseView view) =>
         view.Copies.FirstOrDefault(c => c.IsSetBack) is { } last
             ? $"the data of {last.Node} were set back: they lack WAL that it has sent to "
                 + Words.List(Ahead(database, view, last))
             : null;
 
-    /// <summary>The nodes whose answers could still show that, if only the answer of the last primary allows the
-    /// promotion. Other takeovers wait for nobody.</summary>
+    /// <summary>The nodes whose answers could still show a loss of WAL. They are awaited only if the promotion depends
+    /// on the answer of the last primary.</summary>
     /// <param name="answers">Reports of this takeover.</param>
     public static NodeId[] Awaited(
         DatabaseState database,
@@ -37,7 +38,7 @@ internal static class SetBack
         ReportedReplica chosen
     )
     {
-        // The target of a handover has received all WAL from the running primary.
+        // The target of a switchover has received all WAL from the running primary.
         var isSwitchedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
         if (!Applies(database) || isSwitchedOver)
             return [];
@@ -61,24 +62,25 @@ internal static class SetBack
                 : isAnyUnheard && !view.Remote.Contains(node);
     }
 
-    /// <summary>Rule 8: otherwise, a replica may have been a primary in a history that this log lacks.</summary>
+    /// <summary>Whether a takeover is under way in which the comparison is valid. It is not if a replica may have been
+    /// a primary in a history that this log lacks (rule 8).</summary>
     private static bool Applies(DatabaseState database) =>
         database is { AwaitsPrimary: true, IsInDoubt: false, IsLaterPrimaryGivenUp: false };
 
-    private static bool IsLast(DatabaseState database, ReportedReplica copy) =>
-        copy.Node == database.Last.Node && copy.Report.Copy == database.Last.Copy;
+    private static bool IsLast(DatabaseState database, ReportedReplica replica) =>
+        replica.Node == database.Last.Node && replica.Report.Copy == database.Last.Copy;
 
-    private static bool HasAnswered(DatabaseState database, ReportedReplica copy) =>
-        copy.Report.IsSilent && copy.Report.Entry == database.TakeoverAt;
+    private static bool HasAnswered(DatabaseState database, ReportedReplica replica) =>
+        replica.Report.IsSilent && replica.Report.Entry == database.TakeoverAt;
 
     private static NodeId[] Ahead(DatabaseState database, DatabaseView view, ReportedReplica last) =>
         [
-            .. from copy in view.Copies
-            where HasAnswered(database, copy) && !copy.Report.IsStray
-            let end = copy.Report.End
-            let whole = Lineage.EndsRecord(end) ? end : end with { Position = copy.Report.Replayed }
+            .. from replica in view.Copies
+            where HasAnswered(database, replica) && !replica.Report.IsStray
+            let end = replica.Report.End
+            let whole = Lineage.EndsRecord(end) ? end : end with { Position = replica.Report.Replayed }
             where whole > last.Report.End
             where Lineage.Beginning(database.Promotions, end.Timeline)?.Copy == last.Report.Copy
-            select copy.Node,
+            select replica.Node,
         ];
 }

@@ -2,22 +2,24 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 5: who may be promoted, so that it has every acknowledged row.</summary>
+/// <summary>The quorum rule for a promotion that loses no acknowledged commit (rule 5). If k of the n successors have
+/// confirmed each commit, any n - k + 1 of them include one that has it. The new primary needs at least as much WAL as
+/// that many successors, or as the last primary.</summary>
 internal static class Succession
 {
-    /// <summary>Whether these copies include one that has every acknowledged row: the last primary, or so many members
-    /// of S that one of them has confirmed each row.</summary>
-    public static bool IsEnough(DatabaseState database, IEnumerable<ReportedReplica> copies)
+    /// <summary>Whether these replicas include one that has every acknowledged commit: the last primary, or n - k + 1
+    /// successors. After a possible split brain, the last primary and all successors are needed.</summary>
+    public static bool IsEnough(DatabaseState database, IEnumerable<ReportedReplica> replicas)
     {
         var all = database.Successors.Members;
         if (database.IsInDoubt)
         {
             return all.Remove(DatabaseState.Doubt)
                 .Add(database.Last.Copy)
-                .IsSubsetOf(copies.Select(c => c.Report.Copy));
+                .IsSubsetOf(replicas.Select(c => c.Report.Copy));
         }
         var (members, needed) = (0, all.Count - database.Successors.Needed + 1);
-        foreach (var (node, report) in copies.Where(c => !c.IsSetBack))
+        foreach (var (node, report) in replicas.Where(c => !c.IsSetBack))
         {
             if (node == database.Last.Node && report.Copy == database.Last.Copy)
                 return true;
@@ -27,8 +29,8 @@ internal static class Succession
         return !database.Successors.IsNobody && members >= needed;
     }
 
-    /// <summary>Whether a copy has at least as much WAL as enough others.</summary>
+    /// <summary>Whether a replica may be promoted: it has at least as much WAL as enough others.</summary>
     /// <param name="answers">Reports of this takeover.</param>
-    public static bool MayFollow(DatabaseState database, IEnumerable<ReportedReplica> answers, ReportedReplica copy) =>
-        IsEnough(database, answers.Where(a => a.Report.End <= copy.Report.End));
+    public static bool MayFollow(DatabaseState database, IEnumerable<ReportedReplica> answers, ReportedReplica replica) =>
+        IsEnough(database, answers.Where(a => a.Report.End <= replica.Report.End));
 }

@@ -2,16 +2,16 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Which replica can take over from a primary that works, without losing a row and almost without a
-/// pause.</summary>
+/// <summary>Checks whether a replica can be the target of a switchover, which must lose no commit and cause almost no
+/// downtime.</summary>
 internal static class SwitchoverSuccessor
 {
-    /// <summary>A replica that has more to replay is not about to catch up, and a promotion would first do that. The
-    /// primary waits until much less is left.</summary>
+    /// <summary>The most bytes of WAL that a target may have left to replay. With more it is not about to catch up, and
+    /// a promotion would have to replay them first. The primary waits until much less is left.</summary>
     public const long UnreplayedMax = 64 << 20;
 
-    /// <summary>A clause for an operator; null: the node can take over.</summary>
-    /// <param name="report">The newest report of the node about its copy; null: none is known.</param>
+    /// <summary>Why the node cannot be the target, as a clause for an operator; null: it can.</summary>
+    /// <param name="report">The newest report of the node about its replica; null: none is known.</param>
     public static string? WhyNot(DatabaseState database, NodeId node, ReplicaReport? report)
     {
         var (name, primary) = (database.FullName, database.Last.Node);
@@ -36,7 +36,8 @@ internal static class SwitchoverSuccessor
             : null;
     }
 
-    /// <summary>A clause; null: there are replicas that can take over.</summary>
+    /// <summary>Why no switchover is possible at all, as a clause; null: there are replicas that can take
+    /// over.</summary>
     public static string? WhyNobody(DatabaseState database) =>
         database.AwaitsPrimary ? $"{database.FullName} has no primary at this moment"
         : database.Successors.IsNobody ? $"no replica of {database.FullName} has all rows of {database.Last.Node}"

@@ -2,12 +2,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Whether the takeover of a planned move still waits for its target. Waiting only delays a promotion; rule 5
-/// decides who may get it.</summary>
+/// <summary>Decides whether a switchover still waits for its target, after the primary has stopped. Waiting only delays
+/// a promotion; <see cref="Succession"/> decides who may get it.</summary>
 internal static class SwitchoverTarget
 {
-    /// <summary>How long a target that is well may take to answer. It usually needs less than 0.1 s, but seconds on a
-    /// busy host. Writes pause meanwhile, and a move that is given up has interrupted the clients for
+    /// <summary>How long a healthy target may take to answer. It usually needs less than 0.1 s, but seconds on a busy
+    /// host. Writes pause meanwhile, and a switchover that is given up has interrupted the clients for
     /// nothing.</summary>
     public static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
 
@@ -19,8 +19,8 @@ internal static class SwitchoverTarget
     public static TimeSpan Timeout(DatabaseState database) =>
         database.Move?.Node == database.Last.Node ? StartTimeout : AnswerTime;
 
-    /// <summary>Nodes whose answers may still let the target take over: the target, or the replicas that rule 5 needs
-    /// besides it.</summary>
+    /// <summary>Nodes whose answers may still let the target take over: the target, or the replicas that are needed to
+    /// prove that it has every acknowledged commit (rule 5).</summary>
     /// <param name="answers">Reports of this takeover, which do not allow its promotion.</param>
     public static NodeId[] Awaited(
         DatabaseState database,
@@ -34,7 +34,7 @@ internal static class SwitchoverTarget
         if (answers.FirstOrDefault(a => a.Node == move.Node) is not { } target)
             return [move.Node];
         // The former primary is of no help: it has at least as much WAL as any replica that is ahead of the target.
-        ReportedReplica[] open =
+        ReportedReplica[] unanswered =
         [
             .. view.Copies.Where(c =>
                 database.Successors.Copies.Contains(c.Report.Copy)
@@ -43,8 +43,8 @@ internal static class SwitchoverTarget
                 && !answers.Any(a => a.Node == c.Node)
             ),
         ];
-        return Succession.IsEnough(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(open))
-            ? [.. open.Select(c => c.Node)]
+        return Succession.IsEnough(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(unanswered))
+            ? [.. unanswered.Select(c => c.Node)]
             : [];
     }
 
@@ -65,7 +65,8 @@ internal static class SwitchoverTarget
         return $"{silent} did not answer within {Words.Seconds(Timeout(database))}";
     }
 
-    /// <summary>A clause about the target; null: it is well, or a new leader has no report from it yet.</summary>
+    /// <summary>Why the target is not waited for, as a clause; null: it is healthy, or a new leader has no report from
+    /// it yet.</summary>
     /// <remarks>A server that is reported as down may only be stalled, and one that has ended is started again. Both
     /// get their time.</remarks>
     private static string? WhyUnfit(DatabaseView view, Switchover move) =>

@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>Explains to an operator why no node takes over a database.</summary>
 internal static class WhyNoPrimary
 {
-    /// <summary>Begins with the way back if cm.cfg has dropped a node that is still needed.</summary>
+    /// <summary>The explanation. If cm.cfg has dropped a node that is still needed, it begins with how to undo
+    /// that.</summary>
     /// <param name="listed">The nodes of the database.</param>
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
@@ -16,7 +17,8 @@ internal static class WhyNoPrimary
                 + $"so list it again or use drcm config rollback; {why}";
     }
 
-    /// <summary>A sentence with what would help; null: a primary serves, or appears without help.</summary>
+    /// <summary>Why the database has no primary, with the remedy; null: a primary serves, or appears without
+    /// help.</summary>
     public static string? Of(DatabaseState database, DatabaseView view)
     {
         var why = database.AwaitsPrimary ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
@@ -43,7 +45,7 @@ internal static class WhyNoPrimary
             if (SetBack.Finding(database, view) is { } finding)
                 return OfSetBack(database, view, finding);
         }
-        var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : LastWay(database, view);
+        var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : RestoreAdvice(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
             if (view.Up.Count > 1 && view.Up.All(node => view.Of(node) is not null))
@@ -79,8 +81,8 @@ internal static class WhyNoPrimary
             + AcceptedLoss.Remedy(database, view, "the newest WAL");
     }
 
-    /// <summary>A clause for the case that no node which is up has a complete copy; otherwise empty.</summary>
-    private static string LastWay(DatabaseState database, DatabaseView view)
+    /// <summary>A clause that suggests a restore if no node that is up has a complete copy; otherwise empty.</summary>
+    private static string RestoreAdvice(DatabaseState database, DatabaseView view)
     {
         var isNone = view.Up.All(node =>
             view.WithoutCopy.Contains(node)
