@@ -105,5 +105,5 @@ internal static class LogBench
     private static double Middle(List<LoadFigures> runs, Func<LoadFigures, double> figure) =>
         runs.Select(figure).Order().ElementAt(runs.Count / 2);
 
-    private static void Line(FormattableString text) => Console.WriteLine(text.ToString(CultureInfo.InvariantCulture));
+    private static void Line(string text) => Console.WriteLine(text);
 }

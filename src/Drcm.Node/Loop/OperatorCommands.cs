@@ -81,7 +81,7 @@ internal static class OperatorCommands
             PostgresBeginRequest r => Accept(
                 new BeginDatabase(r.Nickname, new NodeId(r.Node), r.ReplicaName, r.Timeline)
             ),
-            PostgresAcceptLossRequest r => OfNode(r, r.Node, node => new AcceptRowLoss(r.Nickname ?? "", node)),
+            PostgresAcceptLossRequest r => OfNode(r, r.Node, node => new AcceptCommitLoss(r.Nickname ?? "", node)),
             AlertsSilenceRequest r => ReadSilence(actor, r),
             _ => ReadFromNode(actor, request),
         };

@@ -181,7 +181,7 @@ public sealed record ReportStrayCopy(string Database, NodeId Node, string Why) :
 
 /// <summary>An operator gives up commits of a replicated database that only lost copies have.</summary>
 /// <param name="Node">The node that continues with its copy.</param>
-public sealed record AcceptRowLoss(string Database, NodeId Node) : Command
+public sealed record AcceptCommitLoss(string Database, NodeId Node) : Command
 {
     public LeaderView View { get; init; } = LeaderView.Blind;
 

@@ -16,7 +16,7 @@ internal static class Completion
                 OriginalHeardBy = Originals.HeardBy(view.Reports, fenced.Node),
                 IsGoneBy = fenced.Node == view.ConfirmedOff,
             },
-            AcceptRowLoss loss => loss with
+            AcceptCommitLoss loss => loss with
             {
                 View = view,
                 HeardBy = state.Databases.TryGetValue(loss.Database, out var database)

@@ -131,7 +131,7 @@ internal static class FailureCounts
     private static void Clear(Plan plan, SlotState slot)
     {
         foreach (var (node, count) in Of(plan.State, slot))
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new FailuresCleared(slot.Id, node),
                 $"an operator cleared {Sentences.Failures(count)} of {slot.Id} on {node}"
             );

@@ -155,7 +155,7 @@ internal sealed class Plan(ClusterState state)
 
     /// <summary>As <see cref="Emit"/>, for an operator's command: the operator receives the reason as the
     /// answer.</summary>
-    public void EmitTold(ClusterEvent @event, string reason)
+    public void EmitAndAnswer(ClusterEvent @event, string reason)
     {
         var before = _events.Count;
         Emit(@event, reason);

@@ -65,7 +65,7 @@ public static class Upgrade
     {
         var report = reports.GetValueOrDefault(leader)?.Report;
         if (
-            command is SwitchPartMaintenance or BeginDatabase or AcceptRowLoss or ReportDisk or AcceptLoss
+            command is SwitchPartMaintenance or BeginDatabase or AcceptCommitLoss or ReportDisk or AcceptLoss
             && report?.Level < FeatureLevel.Third
         )
             return [NeedsAll.Sentence];

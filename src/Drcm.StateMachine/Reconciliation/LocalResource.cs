@@ -89,7 +89,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     public bool WasHere { get; set; }
 
     /// <summary>The last start could not succeed on this node, and nothing was here before it.</summary>
-    public bool IsVain { get; set; }
+    public bool IsStartImpossible { get; set; }
 
     /// <summary>Why its agent calls the running resource degraded; null: it does not.</summary>
     public string? Degraded { get; set; }
@@ -161,12 +161,12 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>The resource must still be probed, after the daemon's start or because somebody may have added
     /// it.</summary>
-    public bool NeedsLook { get; set; }
+    public bool NeedsProbe { get; set; }
 
     /// <summary>A probe has found the resource. It is not decided yet whether drcm started it.</summary>
     public bool IsFound { get; set; }
 
-    public bool MayBeHere => Phase != LocalPhase.Absent || NeedsLook || Action is { Kind: not ActionKind.Look };
+    public bool MayBeHere => Phase != LocalPhase.Absent || NeedsProbe || Action is { Kind: not ActionKind.Look };
 
     /// <summary>The node polls whether the resource runs without drcm. By its newest row, it is a service that only one
     /// node at a time runs, and that this node may run.</summary>
@@ -189,13 +189,13 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>A foreign instance was found, and the log does not have it yet. Until then it is reported, also if it
     /// is stopped before there is a leader, as at boot.</summary>
-    public bool IsForeignUntold { get; set; }
+    public bool IsForeignUnlogged { get; set; }
 
     /// <summary>The resource is in maintenance, or was until now and has not been checked since.</summary>
     public bool IsMaintained { get; set; }
 
     /// <summary>The resource was checked after the end of the maintenance.</summary>
-    public bool IsLookedAtLast { get; set; }
+    public bool IsCheckedAfterMaintenance { get; set; }
 
     /// <summary>Somebody has stopped the resource during the maintenance.</summary>
     public bool IsStoppedByHand { get; set; }
@@ -209,7 +209,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>The script or the kernel can show whether the resource is here, and asking them starts
     /// nothing.</summary>
-    public bool CanBeLookedAt => Id.Kind.CanBeSeen() || Here.AnswersStatus;
+    public bool CanBeProbed => Id.Kind.CanBeSeen() || Here.AnswersStatus;
 
     /// <summary>The resource is released when a lease ends, because it is exclusive or uses an exclusive file
     /// system.</summary>
@@ -219,12 +219,12 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>Requests one probe of an exclusive resource other than a service, because the host may have it without
     /// a record by drcm.</summary>
-    public void LookOnce()
+    public void ProbeOnce()
     {
         if (_wasLookedFor || Started is not null || IsStoppedByHand)
             return;
         if (Row.IsExclusive && Id.Kind != ResourceKind.Service)
-            NeedsLook = _wasLookedFor = true;
+            NeedsProbe = _wasLookedFor = true;
     }
 
     /// <summary>Takes the row of a configuration.</summary>

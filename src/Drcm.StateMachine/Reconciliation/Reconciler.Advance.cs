@@ -28,7 +28,7 @@ public partial class Reconciler
             InterruptIfNeeded(resource, mustRelease || isToGiveWay, slot is not null, effects);
             return;
         }
-        if (resource.NeedsLook)
+        if (resource.NeedsProbe)
         {
             Begin(resource, ActionKind.Look, resource.Slot, LogIndex.None, "what an earlier run may have left");
             return;
@@ -203,7 +203,7 @@ public partial class Reconciler
         resource.WasHere = resource.Phase != LocalPhase.Absent;
         resource.Phase = LocalPhase.Starting;
         resource.IsToRestart = false;
-        resource.IsVain = false;
+        resource.IsStartImpossible = false;
         resource.HasEnded = false;
         resource.IsForeign = resource.IsStoppedByHand = resource.IsForgiven = false;
         resource.Ended = null;

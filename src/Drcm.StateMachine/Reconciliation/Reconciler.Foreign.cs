@@ -58,7 +58,7 @@ public partial class Reconciler
                     ? $"{resource.Id} runs here, and drcm has not started it"
                     : $"{resource.Id} does not run here any more"
             );
-        resource.IsForeignUntold |= isForeign && !resource.IsForeign;
+        resource.IsForeignUnlogged |= isForeign && !resource.IsForeign;
         resource.IsForeign = isForeign;
         resource.ForeignTriggers = Words.Clip(result.Triggers);
     }
@@ -115,9 +115,9 @@ public partial class Reconciler
     private void ReportForeign(ClusterState state)
     {
         foreach (var resource in Awake)
-            resource.IsForeignUntold = resource.IsForeignUntold && !IsForeignTold(resource.Id, state);
+            resource.IsForeignUnlogged = resource.IsForeignUnlogged && !IsForeignTold(resource.Id, state);
         var foreign = Awake
-            .Where(r => (r.IsForeign || r.IsForeignUntold) && IsLookedFor(r))
+            .Where(r => (r.IsForeign || r.IsForeignUnlogged) && IsLookedFor(r))
             .Select(r => r.Id)
             .Take(NodeReport.ForeignMax + 1)
             .ToImmutableArray();

@@ -11,7 +11,7 @@ public partial class Reconciler
     private bool IsMaintained(LocalResource resource, ReconcilerInput input, SlotState? slot)
     {
         if (Maintenance.Covers(input.State, resource.Id, _self))
-            (resource.IsMaintained, resource.IsLookedAtLast) = (true, false);
+            (resource.IsMaintained, resource.IsCheckedAfterMaintenance) = (true, false);
         resource.IsMaintained &= !input.IsRemoved;
         // O15: no mode delays a release.
         var isClosing = input.IsClosing && (resource.Here.IsExclusive || NeedsExclusive(resource));
@@ -44,7 +44,7 @@ public partial class Reconciler
         {
             Ask(resource, input, isWanted: false);
         }
-        else if (!resource.CanBeLookedAt)
+        else if (!resource.CanBeProbed)
         {
             if (resource.IsToRelease && !IsNeeded(resource))
                 Stop(resource, "the lease had ended");
@@ -53,7 +53,7 @@ public partial class Reconciler
         {
             WakeAt(resource.NextMonitor);
         }
-        else if (!resource.IsLookedAtLast)
+        else if (!resource.IsCheckedAfterMaintenance)
         {
             resource.NextMonitor = NextMonitorOf(resource, input);
             Begin(
@@ -76,7 +76,7 @@ public partial class Reconciler
     {
         if (result.Outcome == ActionOutcome.Killed)
             return;
-        resource.IsLookedAtLast = true;
+        resource.IsCheckedAfterMaintenance = true;
         if (!result.IsKnown)
             return;
         if (result.Outcome == ActionOutcome.Succeeded)
@@ -122,7 +122,7 @@ public partial class Reconciler
         {
             if (
                 IsOver(resource)
-                && resource is { IsLookedAtLast: false, CanBeLookedAt: true }
+                && resource is { IsCheckedAfterMaintenance: false, CanBeProbed: true }
                 && (resource.Phase != LocalPhase.Absent || wanted.ContainsKey(resource.Id))
             )
                 return;

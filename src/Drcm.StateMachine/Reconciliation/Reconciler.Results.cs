@@ -77,7 +77,7 @@ public partial class Reconciler
             case ActionOutcome.TimedOut:
                 if (!result.HasBegun && !resource.WasHere)
                     resource.BeGone();
-                resource.IsVain = result.IsFinal && !resource.WasHere;
+                resource.IsStartImpossible = result.IsFinal && !resource.WasHere;
                 Fail(resource, now, action, FailureDetail.OfStart(Ending(result)), result, effects);
                 break;
         }
@@ -110,7 +110,7 @@ public partial class Reconciler
             BeStopped(resource, action.Token, result.Detail, effects);
             return;
         }
-        if (result.IsFinal && resource.IsVain)
+        if (result.IsFinal && resource.IsStartImpossible)
         {
             BeStopped(resource, action.Token, $"it could not be started here either ({result.Detail})", effects);
             return;
@@ -212,7 +212,7 @@ public partial class Reconciler
 
     private void FinishLook(LocalResource resource, TimeSpan now, ActionResult result, IReconcilerEffects effects)
     {
-        resource.NeedsLook = false;
+        resource.NeedsProbe = false;
         if (!resource.Id.Kind.CanBeSeen())
         {
             FinishAsk(resource, now, result, effects);
@@ -359,7 +359,7 @@ public partial class Reconciler
         )
             return;
         _sameSteps = 0;
-        resource.NeedsLook = true;
+        resource.NeedsProbe = true;
         Wake(resource);
         // During maintenance, the owner's administrator may remove the address and add it again.
         if (!resource.IsStoppedByHand)

@@ -50,11 +50,11 @@ public partial class Reconciler
                 Action: null,
                 Started: null,
                 StopFailures: 0,
-                NeedsLook: false,
+                NeedsProbe: false,
                 IsFound: false,
                 IsLookedFor: false,
                 IsForeign: false,
-                IsForeignUntold: false,
+                IsForeignUnlogged: false,
                 IsMaintained: false,
                 IsStoppedByHand: false,
             };

@@ -34,8 +34,8 @@ public partial class Reconciler
             if (!_hasComeUp && !(isDue && _ownRows.GetValueOrDefault(row.Id)?.IsAnotherThan(row) == false))
                 continue;
             var local = _resources[row.Id];
-            local.LookOnce();
-            if (local.NeedsLook)
+            local.ProbeOnce();
+            if (local.NeedsProbe)
                 Wake(local);
         }
     }

@@ -150,7 +150,7 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
             command switch
             {
                 WishCommand wish => wish.By(State, View().Reports),
-                AcceptRowLoss loss => loss with { View = View() },
+                AcceptCommitLoss loss => loss with { View = View() },
                 _ => command,
             }
         );

@@ -16,7 +16,7 @@ internal interface IDatabaseServers
         DatabaseDefinition row,
         Func<bool> hasBegun,
         bool isMaintained,
-        MoveCommands moves,
+        SwitchoverHooks moves,
         Action progressed,
         CancellationToken cancellationToken
     );

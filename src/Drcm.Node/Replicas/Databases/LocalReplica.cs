@@ -65,7 +65,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         IDatabaseServers servers,
         Action tell,
         Action<int> isRunning,
-        MoveCommands moves,
+        SwitchoverHooks moves,
         Task? former = null,
         IPrimaryWatch? watch = null,
         TimeProvider? time = null
@@ -86,7 +86,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     public TimeProvider Time { get; }
 
     /// <summary>The database's switchover hooks, which are disposed of with this object.</summary>
-    public MoveCommands Moves { get; }
+    public SwitchoverHooks Moves { get; }
 
     /// <summary>Completes when the control loop has ended; faults on a bug.</summary>
     public Task Ended => _running;
@@ -160,7 +160,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     }
 
     /// <summary>Completes after the next poll.</summary>
-    public Task NextLook => _polled.Task;
+    public Task NextPoll => _polled.Task;
 
     /// <summary>Whether the primary's resource (<see cref="PrimaryWork"/>) counts as started on this node.</summary>
     public bool HasRole { get; set; } = true;
@@ -171,7 +171,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     {
         LookAgain();
         while (StopsFirst && _driver?.Server is not null)
-            await NextLook.WaitAsync(cancellationToken);
+            await NextPoll.WaitAsync(cancellationToken);
     }
 
     /// <summary>Restarts the server of a replica. Returns when it receives WAL again.</summary>
@@ -238,7 +238,7 @@ internal sealed class LocalReplica : IAsyncDisposable
             var replaced = ActiveDriver().ReplaceAsync();
             LookAgain();
             while (!replaced.IsCompleted && !_running.IsCompleted && !IsStopWanted)
-                await Task.WhenAny(replaced, NextLook, _running).WaitAsync(cancellationToken);
+                await Task.WhenAny(replaced, NextPoll, _running).WaitAsync(cancellationToken);
             if (replaced.IsCompleted && await replaced is { } why)
                 throw new ReplicaException(why);
         }
@@ -267,7 +267,7 @@ internal sealed class LocalReplica : IAsyncDisposable
                 seen = Time.GetTimestamp();
             else if (Time.GetElapsedTime(seen) > timeout)
                 throw new ReplicaException(problem);
-            await Task.WhenAny(NextLook, _running).WaitAsync(cancellationToken);
+            await Task.WhenAny(NextPoll, _running).WaitAsync(cancellationToken);
         }
     }
 

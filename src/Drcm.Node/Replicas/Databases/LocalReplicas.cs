@@ -200,7 +200,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         }
         foreach (var row in rows.Values.Where(r => !_replicas.ContainsKey(r.Id)))
         {
-            var moves = new MoveCommands(self, Time, Notice);
+            var moves = new SwitchoverHooks(self, Time, Notice);
             // The first order may be a switchover.
             moves.Follow(SwitchoverFacts.Of(_state, row.Id, self));
             var replica = new LocalReplica(

@@ -22,7 +22,7 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
     public override async Task<ProbeResult> ProbeAsync()
     {
         if (replicas?.Of(row.Id) is { Report: null } replica)
-            await replica.NextLook;
+            await replica.NextPoll;
         return Probe();
     }
 
@@ -51,7 +51,7 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
                 return new WorkStep($"another node has become the primary of {row.Id}");
             try
             {
-                await replica.NextLook.WaitAsync(cancellationToken);
+                await replica.NextPoll.WaitAsync(cancellationToken);
             }
             catch (OperationCanceledException)
             {

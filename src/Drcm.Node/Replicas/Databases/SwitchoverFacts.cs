@@ -6,7 +6,7 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>The part of the cluster state from which <see cref="MoveCommands"/> decides when to run a database's
+/// <summary>The part of the cluster state from which <see cref="SwitchoverHooks"/> decides when to run a database's
 /// switchover hooks.</summary>
 /// <param name="Row">The database's current configuration.</param>
 /// <param name="Last">The newest promotion.</param>

@@ -35,7 +35,7 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         set;
     }
 
-    public DirectoryFacts FactsOf(CopyPlace place) => DirectoryLook.FactsOf(place.Directory, place.Rules, BootId);
+    public DirectoryFacts FactsOf(CopyPlace place) => DirectoryInspector.FactsOf(place.Directory, place.Rules, BootId);
 
     /// <returns>Null: the directory has no record.</returns>
     public CopyRecord? Of(CopyPlace place) =>

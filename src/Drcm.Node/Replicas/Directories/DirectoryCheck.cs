@@ -14,7 +14,7 @@ internal static class DirectoryCheck
             return whyNot;
         try
         {
-            return !DirectoryLook.IsEmpty(row.Directory)
+            return !DirectoryInspector.IsEmpty(row.Directory)
                 ? null
                 : $"{row.Directory} is empty, and is not pushed because that could empty the other copies; "
                     + "mount it, or create a file in it";

@@ -29,7 +29,7 @@ internal sealed class PushResults
 
     /// <summary>Forgets that a result was reported, because the log did not record it. The next result is then reported
     /// again.</summary>
-    public void Untell(string name, NodeId to) => _reported.TryRemove((name, to), out _);
+    public void ForgetReported(string name, NodeId to) => _reported.TryRemove((name, to), out _);
 
     /// <summary>Records the result of a push.</summary>
     /// <param name="epoch">Epoch of the receiving node.</param>

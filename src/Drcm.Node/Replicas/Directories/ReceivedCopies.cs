@@ -48,7 +48,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
             // Files are copied out of a mount point. And each push that fails keeps one more version of them.
             var needsRoom =
-                DirectoryLook.HasMounts(place.Directory) || Directory.EnumerateFileSystemEntries(folder).Any();
+                DirectoryInspector.HasMounts(place.Directory) || Directory.EnumerateFileSystemEntries(folder).Any();
             answer = answer with
             {
                 Aside = folder,
@@ -73,8 +73,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         if (hasKept)
         {
             // Otherwise a power cut could put the files back, where the next push would destroy them.
-            DirectoryLook.Flush(folder);
-            DirectoryLook.Flush(place.Directory);
+            DirectoryInspector.Flush(folder);
+            DirectoryInspector.Flush(place.Directory);
         }
         copies.Records.Change(place, known =>
             known.Received(token, facts)

@@ -95,7 +95,7 @@ internal sealed partial class Replicator
     {
         foreach (var (directory, record) in BestEffort.Read(() => _copies.Records.All(list).ToList(), []))
         {
-            var place = new CopyPlace(list, directory, DirectoryLook.RulesOf(record.Place));
+            var place = new CopyPlace(list, directory, DirectoryInspector.RulesOf(record.Place));
             BestEffort.Do(() => _copies.Records.Stopping(place, token));
         }
     }

@@ -29,7 +29,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private readonly CopyHistory _copies;
     private readonly PushGates _gates;
     private readonly ILogger _logger;
-    private readonly ConcurrentDictionary<string, RowState> _rows = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, PushSchedule> _rows = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<PushLease, bool> _pushes = new();
     private readonly TimeProvider _time;
     private readonly ITimer _leaseTimer;
@@ -128,7 +128,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             var push in _pushes.Keys.Where(p => p.Row == row.Name && (side.Node != _self || side.Token != p.Token))
         )
             push.End();
-        var schedule = _rows.GetOrAdd(row.Name, _ => new RowState());
+        var schedule = _rows.GetOrAdd(row.Name, _ => new PushSchedule());
         if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows))
             return;
         if (schedule.Busy.CurrentCount == 0)
@@ -162,7 +162,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         CancellationToken cancellationToken
     )
     {
-        var schedule = _rows.GetOrAdd(row.Name, _ => new RowState());
+        var schedule = _rows.GetOrAdd(row.Name, _ => new PushSchedule());
         var results = new List<PushResult>();
         BestEffort.Do(() => _copies.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
         await UnderLeaseAsync(row.Name, token, "", PushAllAsync, cancellationToken);
@@ -189,7 +189,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                         LogIncomplete(row.Name, result.Warning);
                     var isReported = !isNews || await _reportToLeader(Report(state, row, result, options), cancellationToken);
                     if (!isReported)
-                        Results.Untell(row.Name, target);
+                        Results.ForgetReported(row.Name, target);
                     if (!isReported || result.Outcome == PushOutcome.Refused)
                         schedule.SoonAgain(target);
                 }

@@ -31,7 +31,7 @@ internal sealed class Transfer(
         if (permission.Room is { } room && await CheckRoomAsync(room) is { } stopped)
             return stopped;
         // A source that cannot have ACLs would remove those of the other copy.
-        var extras = DirectoryLook.ExtrasOf(row.Directory);
+        var extras = DirectoryInspector.ExtrasOf(row.Directory);
         var result = await RunRsyncAsync(RsyncWords.Of(row, _target, extras, isDryRun));
         var (first, refused) = (RsyncOutput.Read(result.Output), RsyncOutput.Refused(result.ExitCode, result.Output));
         if (refused != FileExtras.None && !RsyncOutput.HasNotKept(result.Output))

@@ -78,7 +78,7 @@ internal sealed class OrderRunner
             order switch
             {
                 Follow follow => _replica.FollowAsync(follow, cancellationToken),
-                DetachReplica detach => _replica.FallSilentAsync(detach, cancellationToken),
+                DetachReplica detach => _replica.DetachForTakeoverAsync(detach, cancellationToken),
                 Promote promote => _primary.PromoteAsync(promote),
                 Serve serve => _primary.ServeAsync(serve, cancellationToken),
                 SwitchOver switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
@@ -93,7 +93,7 @@ internal sealed class OrderRunner
     /// problems.</summary>
     /// <exception cref="DatabaseException">The order has to be repeated.</exception>
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
-    public async Task LookAfterAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    public async Task RunUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         if (order is DetachReplica && !_own.Running.IsReady)
             return;
@@ -104,7 +104,7 @@ internal sealed class OrderRunner
             return;
         var gone = await _lost.FindAsync(_own.Running, cancellationToken);
         var session = await _local.GetAsync(cancellationToken);
-        if (order is Follow or DetachReplica && await _own.Limits.HoldUpAsync(session, cancellationToken))
+        if (order is Follow or DetachReplica && await _own.Limits.IsReplayPausedAsync(session, cancellationToken))
         {
             await _own.StopAtOnceAsync();
             return;

@@ -37,7 +37,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private readonly ServerUpkeep _upkeep;
     private readonly ServerWatch _watch;
     private readonly HangWatch _hangWatch;
-    private readonly LackingTablespace _tablespace;
+    private readonly TablespaceWatch _tablespace;
     private readonly ReplicaCrashes _crashes;
     private readonly LostPrimary _lostPrimary;
     private readonly MaintenanceHold _hold = new();
@@ -54,7 +54,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private volatile bool _hasFailedToBegin;
     private volatile string? _whyDiskFull;
     private bool _isToRepeat;
-    private TlsDemand? _tls;
+    private TlsRequirement? _tls;
     private long? _firstFailure;
 
     /// <summary>Time of the first poll that found no WAL stream, since the last stream or the order; 0: none.</summary>
@@ -71,7 +71,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _workSession = new LocalSession(context.Files);
         _watch = new ServerWatch(context);
         _hangWatch = new HangWatch(context, _hold);
-        _tablespace = new LackingTablespace(context.Files);
+        _tablespace = new TablespaceWatch(context.Files);
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
         _lostPrimary = new LostPrimary(context);
         _server = new DatabaseServer(context.Files);
@@ -445,7 +445,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _done = order;
         _state.LastError = null;
         if (order is not (StopReplica or StayStopped))
-            await _runner.LookAfterAsync(order, cancellationToken);
+            await _runner.RunUpkeepAsync(order, cancellationToken);
     }
 
     /// <returns>Why the order was abandoned as hung; null: it is carried out.</returns>

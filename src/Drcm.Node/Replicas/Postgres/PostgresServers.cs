@@ -16,7 +16,7 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         DatabaseDefinition row,
         Func<bool> hasBegun,
         bool isMaintained,
-        MoveCommands moves,
+        SwitchoverHooks moves,
         Action progressed,
         CancellationToken cancellationToken
     )

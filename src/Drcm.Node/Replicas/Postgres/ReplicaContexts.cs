@@ -105,13 +105,13 @@ internal sealed class ReplicaContexts(
             OtherFolders = token => OtherFoldersAsync(row.Id, token),
             Unit = DistributionUnit.Of(row),
             HungAfter = () => Present(row).HangTimeout,
-            Tls = () => TlsDemand.Of(Present(row), name: ""),
+            Tls = () => TlsRequirement.Of(Present(row), name: ""),
             MayGiveUp = () => MayGiveUp(name),
             ReplicaReports = () => ReplicaReports(name),
             Deleted = folder => Deleted(name, folder),
             SetAside = why => SetAside(name, why),
             Nodes = () => [.. NodesOf(row.Id).SelectMany(node => node.KeepAliveAddresses)],
-            IsOnlyCopy = () => NodesOf(row.Id).All(node => node.Id == self),
+            IsOnlyReplica = () => NodesOf(row.Id).All(node => node.Id == self),
             WantedSettings = () => SharedSettings.Of(configured(), name, Slots().Settings),
             Slots = Slots,
             Clients = () => ClientAddress.Of(configured(), row.Id),
@@ -175,7 +175,7 @@ internal sealed class ReplicaContexts(
         return _known.TryGetValue(node, out var host)
             ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
             {
-                Tls = TlsDemand.Of(row, host.Hostname),
+                Tls = TlsRequirement.Of(row, host.Hostname),
             }
             : throw new DatabaseException(
                 $"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary"

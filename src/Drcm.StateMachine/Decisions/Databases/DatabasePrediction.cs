@@ -87,5 +87,5 @@ internal sealed class DatabasePrediction : ReplicaPrediction
     private static IEnumerable<SlotTopology> DatabasesOn(ClusterDefinition definition, NodeId node) =>
         Topology.Of(definition).Databases.Where(slot => slot.Lists(definition, node));
 
-    private static string FirstCopyOn(NodeId node) => $"{ReplicaName.BeginOn(node)}1{ReplicaName.WithSlot}";
+    private static string FirstCopyOn(NodeId node) => $"{ReplicaName.PrefixFor(node)}1{ReplicaName.WithSlot}";
 }

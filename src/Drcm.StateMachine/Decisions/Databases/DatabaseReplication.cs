@@ -22,7 +22,7 @@ internal sealed class DatabaseReplication : Replication
             case BeginDatabase c:
                 BeginDatabaseCommand.Run(plan, c);
                 return true;
-            case AcceptRowLoss c:
+            case AcceptCommitLoss c:
                 ReplicatedDatabases.Run(plan, c);
                 return true;
             case UseRestoredCopy c:

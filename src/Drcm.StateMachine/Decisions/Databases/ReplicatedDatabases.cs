@@ -20,7 +20,7 @@ internal static class ReplicatedDatabases
             Decide(plan, DatabaseViews.Of(plan.State, view, slot), slot.Id);
     }
 
-    public static void Run(Plan plan, AcceptRowLoss command)
+    public static void Run(Plan plan, AcceptCommitLoss command)
     {
         var (state, name) = (plan.State, command.Database);
         var slot = state.Definition is null
@@ -42,7 +42,7 @@ internal static class ReplicatedDatabases
                 plan.Refuse(whyNot!, slot.Id);
             else
             {
-                plan.EmitTold(accepted.Event, accepted.Reason);
+                plan.EmitAndAnswer(accepted.Event, accepted.Reason);
                 var others = slot
                     .Candidates.Select(c => state.Definition!.Nodes[c].Id)
                     .Where(n => n != command.Node)
@@ -78,7 +78,7 @@ internal static class ReplicatedDatabases
             if (used is null)
                 plan.Refuse(whyNot!, slot.Id);
             else
-                plan.EmitTold(used.Event, used.Reason);
+                plan.EmitAndAnswer(used.Event, used.Reason);
         }
     }
 
@@ -93,7 +93,7 @@ internal static class ReplicatedDatabases
             plan.Refuse(Upgrade.NeedsAll);
         else
         {
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new DatabaseCopySetAside(command.Database, command.Node),
                 $"the copy of {ResourceKinds.Database(command.Database)} on {command.Node} {Words.Clip(command.Why)}: "
                     + "it counts for nothing, and is replaced; its data will be kept"
@@ -107,7 +107,7 @@ internal static class ReplicatedDatabases
             plan.Refuse(Upgrade.NeedsAll);
         else
         {
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new DatabaseDataDeleted(command.Database, command.Node, Words.Clip(command.Folder)),
                 $"{command.Node} has deleted former data of {ResourceKinds.Database(command.Database)}: "
                     + command.Folder
@@ -124,7 +124,7 @@ internal static class ReplicatedDatabases
         {
             if (
                 plan.State.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
-                && AcceptedLoss.BesideLastPrimary(
+                && AcceptedLoss.AfterRecoveryWithPrimary(
                     database,
                     [.. lost.Where(n => n == database.Last.Node || slot.Lists(definition, n))]
                 )

@@ -91,7 +91,7 @@ public static class DiskLoss
             ClusterEvent accepted = known.Outdated.TryGetValue(node, out var at)
                 ? new DiskCurrent(disk, node, at)
                 : new NodeFit(node, DiskSource.NameOf(disk));
-            plan.EmitTold(accepted, $"{node} may take over with its copy of {disk}: {ReplicatedDisks.LossAccepted}");
+            plan.EmitAndAnswer(accepted, $"{node} may take over with its copy of {disk}: {ReplicatedDisks.LossAccepted}");
             if (fault is not null && !isMarked)
                 plan.Note($"{node} cannot use that copy yet: {fault}");
         }

@@ -65,7 +65,7 @@ internal static class AlertCommands
             return;
         }
         var isLifted = command.Until == DateTimeOffset.MinValue;
-        plan.EmitTold(
+        plan.EmitAndAnswer(
             new AlertSilenced(command.Subject, command.Until, command.By),
             isLifted
                 ? $"{command.By}: alerts of {command.Subject} are sent again"

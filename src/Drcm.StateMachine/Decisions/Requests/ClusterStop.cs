@@ -26,7 +26,7 @@ internal static class ClusterStop
             plan.Refuse(busy);
         else
         {
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new ClusterStopRequested(),
                 "an operator stops the cluster: all resources stop, and stay so until drcm cluster start"
             );
@@ -55,7 +55,7 @@ internal static class ClusterStop
     private static void Start(Plan plan)
     {
         var before = plan.State;
-        plan.EmitTold(new ClusterStartRequested(), "an operator starts the cluster: its resources start in order");
+        plan.EmitAndAnswer(new ClusterStartRequested(), "an operator starts the cluster: its resources start in order");
         if (before.StopNote is null)
             return;
         var down = before.Definition!.Nodes.Where(n => before.Nodes.GetValueOrDefault(n.Id)?.Status != NodeStatus.Up);

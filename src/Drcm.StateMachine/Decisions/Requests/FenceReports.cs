@@ -68,18 +68,18 @@ internal static class FenceReports
                     + "stopped, then confirm"
             );
         else if (node.OriginalSince is not null)
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new NodeFenced(node.Id, by),
                 $"{node.Id} no longer runs the DataReel Cluster Manager ({command.By}): "
                     + "the resources that it is listed for may start elsewhere"
             );
         else if (plan.State.Slots.Values.Any(s => s.Owner == node.Id))
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new NodeFenced(node.Id, by),
                 $"{node.Id} cannot act any more ({command.By}): its resources are free"
             );
         else if (command.IsGoneBy)
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new QuorumSoloConfirmed(node.Id, by),
                 $"{node.Id} is switched off, confirmed by {command.By}: the remaining node continues without an "
                     + $"arbitrator until it receives a message from {node.Id}"

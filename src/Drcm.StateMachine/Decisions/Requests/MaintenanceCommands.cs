@@ -15,7 +15,7 @@ internal static class MaintenanceCommands
             plan.Refuse(RefusalCode.Unchanged, "the cluster is in maintenance already");
         else
         {
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new MaintenanceEntered { Until = until },
                 $"an operator began maintenance{WishEnd.Clause(until)}: "
                     + "nothing is started, moved or stopped until it ends"
@@ -26,7 +26,7 @@ internal static class MaintenanceCommands
     public static void Leave(Plan plan)
     {
         if (plan.State.InMaintenance)
-            plan.EmitTold(new MaintenanceLeft(), "an operator ended maintenance: drcm manages the resources again");
+            plan.EmitAndAnswer(new MaintenanceLeft(), "an operator ended maintenance: drcm manages the resources again");
         else if (plan.State.Maintained.IsEmpty)
             plan.Refuse(RefusalCode.Unchanged, "the cluster is not in maintenance");
         else
@@ -50,11 +50,11 @@ internal static class MaintenanceCommands
             if (command.IsOn && Maintenance.WhyUnknown(plan.State, name) is { } unknown)
                 plan.Refuse(RefusalCode.NotFound, unknown);
             else if (command.IsOn)
-                plan.EmitTold(new PartMaintenanceEntered(name) { Until = until }, Beginning(plan.State, name, until));
+                plan.EmitAndAnswer(new PartMaintenanceEntered(name) { Until = until }, Beginning(plan.State, name, until));
             else if (WhyNotEnd(plan.State, name) is { } why)
                 plan.Refuse(RefusalCode.Maintenance, why);
             else
-                plan.EmitTold(
+                plan.EmitAndAnswer(
                     new PartMaintenanceLeft(name),
                     $"an operator ended the maintenance of {name}: the cluster places it again"
                 );

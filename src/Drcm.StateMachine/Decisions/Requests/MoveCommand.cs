@@ -63,14 +63,14 @@ internal static class MoveCommand
     )
     {
         foreach (var other in requested.Where(r => r.Id != slot.Id))
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new MoveExpired(other.Id),
                 $"the move of {Together(plan.State, other).Name} to {other.MoveTarget} is cancelled, "
                     + $"because an operator wants {name} on {target} and all run together"
             );
         if (IsRequested([slot], target, until))
             return;
-        plan.EmitTold(
+        plan.EmitAndAnswer(
             new MoveRequested(slot.Id, target) { Until = until },
             $"an operator wants {name} on {target}{WishEnd.Clause(until)}"
         );
@@ -89,7 +89,7 @@ internal static class MoveCommand
                 slot.Owner == slot.MoveTarget
                     ? $"no longer keeps {moved} on {slot.Owner}"
                     : $"cancelled the move of {moved} to {slot.MoveTarget}";
-            plan.EmitTold(new MoveExpired(slot.Id), $"an operator {what}: the cluster places it again");
+            plan.EmitAndAnswer(new MoveExpired(slot.Id), $"an operator {what}: the cluster places it again");
         }
     }
 

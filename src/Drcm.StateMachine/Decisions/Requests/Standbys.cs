@@ -23,7 +23,7 @@ internal static class Standbys
             plan.Refuse(risky);
         else
         {
-            plan.EmitTold(
+            plan.EmitAndAnswer(
                 new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
                 $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
                     + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id))
@@ -76,7 +76,7 @@ internal static class Standbys
                 break;
             case StandbyKind.Operator:
                 var again = Sentences.Unless(plan.State, node.Id, "it may run resources again");
-                plan.EmitTold(new NodeActivated(node.Id), $"an operator activated {node.Id}: {again}");
+                plan.EmitAndAnswer(new NodeActivated(node.Id), $"an operator activated {node.Id}: {again}");
                 if (node.DelaysFailback)
                     AllowFailback(plan, node.Id);
                 break;
@@ -84,7 +84,7 @@ internal static class Standbys
     }
 
     private static void AllowFailback(Plan plan, NodeId node) =>
-        plan.EmitTold(
+        plan.EmitAndAnswer(
             new NodeActivated(node),
             $"an operator activated {node}, which {Deaths.Often}: failback to it waits no longer"
         );

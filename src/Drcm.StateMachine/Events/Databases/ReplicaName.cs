@@ -14,7 +14,7 @@ public static class ReplicaName
     public static bool HasSlot(string copy) => copy.EndsWith(WithSlot, StringComparison.Ordinal);
 
     /// <summary>The prefix of the names of a node's copies. Eight letters and digits follow.</summary>
-    public static string BeginOn(NodeId node) =>
+    public static string PrefixFor(NodeId node) =>
         $"{string.Concat(node.Value.Take(NodeCharsMax).Select(c => IsPlain(c) ? c : '_'))}_";
 
     /// <summary>Whether PostgreSQL takes the name as it is, in a list and as an <c>application_name</c>.</summary>
@@ -24,7 +24,7 @@ public static class ReplicaName
 
     public static bool IsOn(NodeId node, string copy)
     {
-        var (begin, end) = (BeginOn(node), HasSlot(copy) ? copy.Length - WithSlot.Length : copy.Length);
+        var (begin, end) = (PrefixFor(node), HasSlot(copy) ? copy.Length - WithSlot.Length : copy.Length);
         return copy.StartsWith(begin, StringComparison.Ordinal) && copy.LastIndexOf('_', end - 1) == begin.Length - 1;
     }
 }

@@ -68,8 +68,8 @@ internal static class Commands
             {
                 OriginalHeardBy = [new(other)],
             },
-            ["accept-loss", var database, var node] => new AcceptRowLoss(database, new(node)),
-            ["accept-loss", var database, var node, "heard", var by] => new AcceptRowLoss(database, new(node))
+            ["accept-loss", var database, var node] => new AcceptCommitLoss(database, new(node)),
+            ["accept-loss", var database, var node, "heard", var by] => new AcceptCommitLoss(database, new(node))
             {
                 HeardBy = [new(by)],
             },

@@ -68,6 +68,6 @@ public sealed class LineageTests
     [InlineData("zürich", "z_rich_")]
     [InlineData("a \"b\",c", "a__b__c_")]
     [InlineData("db-1.x", "db-1.x_")]
-    public void BeginOn_Node_HasOnlyWhatPostgresKeeps(string node, string expected) =>
-        Assert.Equal(expected, ReplicaName.BeginOn(new NodeId(node)));
+    public void PrefixFor_Node_HasOnlyWhatPostgresKeeps(string node, string expected) =>
+        Assert.Equal(expected, ReplicaName.PrefixFor(new NodeId(node)));
 }

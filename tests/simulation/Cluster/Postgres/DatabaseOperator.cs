@@ -66,7 +66,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         if (lost.IsOn || (world.IsPair && Lost is { } earlier && earlier != lost.Id))
             return;
         Lost = lost.Id;
-        world.Hosts[leader].Submit(new AcceptRowLoss(record.Name, host.Id));
+        world.Hosts[leader].Submit(new AcceptCommitLoss(record.Name, host.Id));
         HasDestroyed = true;
     }
 
@@ -116,7 +116,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         )
             return null;
         world.Say($"the operator follows the advice: {why}");
-        leader.Submit(new AcceptRowLoss(DatabaseCluster.Id.Nickname, advised));
+        leader.Submit(new AcceptCommitLoss(DatabaseCluster.Id.Nickname, advised));
         _waitsSince = null;
         return $"the accepted loss: {why}";
     }

@@ -63,7 +63,7 @@ internal sealed class WorldData
         && Reaches(source)
         && source.Server.End.Timeline >= Server.End.Timeline;
 
-    public StoredReplica NewCopy() => new($"{ReplicaName.BeginOn(Host.Id)}{++_names}{ReplicaName.WithSlot}");
+    public StoredReplica NewCopy() => new($"{ReplicaName.PrefixFor(Host.Id)}{++_names}{ReplicaName.WithSlot}");
 
     /// <summary>The other server accepts a session from this host.</summary>
     public bool Reaches(WorldData other) =>

@@ -16,7 +16,7 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
 
     /// <summary>The host lacks the locale of the database. All other errors of PostgreSQL's <c>CheckMyDatabase</c> have
     /// their own SQLSTATE.</summary>
-    public bool IsOfLocale =>
+    public bool IsLocaleMissing =>
         InnerException
             is Npgsql.PostgresException
             {

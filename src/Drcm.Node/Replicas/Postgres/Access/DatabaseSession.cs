@@ -151,7 +151,7 @@ internal sealed class DatabaseSession : ISqlSession
         Func<NpgsqlConnectionStringBuilder> login,
         string database,
         Account owner,
-        TlsDemand? tls,
+        TlsRequirement? tls,
         CancellationToken cancellationToken
     )
     {
@@ -173,7 +173,7 @@ internal sealed class DatabaseSession : ISqlSession
     }
 
     /// <summary>Connects on this thread, so that the server sees its user.</summary>
-    private static DatabaseSession Open(NpgsqlConnectionStringBuilder login, string database, TlsDemand? tls)
+    private static DatabaseSession Open(NpgsqlConnectionStringBuilder login, string database, TlsRequirement? tls)
     {
         login.Database = database;
         login.Options = Settings;

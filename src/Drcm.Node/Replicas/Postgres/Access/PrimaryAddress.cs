@@ -16,7 +16,7 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
     private const int ConnectSeconds = 5;
 
     /// <summary>Null: PostgreSQL's programs use TLS if the server offers it, and drcm's sessions do not.</summary>
-    public TlsDemand? Tls { get; init; }
+    public TlsRequirement? Tls { get; init; }
 
     /// <summary>What a replica shows as its <c>sender_host</c>.</summary>
     public string ShownHost => Tls is { Mode: ReplicationTls.VerifyFull } tls ? tls.Name : Host;

@@ -116,7 +116,7 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     /// <returns>The tablespaces of the primary.</returns>
     private async Task<Tablespace[]> CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await SenderSession.OpenIfFullAsync(primary, _files, cancellationToken);
+        await using var session = await WalSenderSession.OpenIfFullAsync(primary, _files, cancellationToken);
         var facts = (await session.AskAsync(SizeQuery, cancellationToken))[0];
         if (facts[1] == "t")
             throw new DatabaseException("the primary is not ready yet");

@@ -67,15 +67,15 @@ internal sealed record ReplicaContext(
     public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
 
     /// <summary>The commands that run before and after a switchover; null: none.</summary>
-    public MoveCommands? Moves { get; init; }
+    public SwitchoverHooks? Moves { get; init; }
 
     /// <summary>The TLS that cm.cfg demands now, without the name of a host; null: none.</summary>
-    public Func<TlsDemand?> Tls { get; init; } = () => null;
+    public Func<TlsRequirement?> Tls { get; init; } = () => null;
 
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
 
     /// <summary>No other node is listed for the database.</summary>
-    public Func<bool> IsOnlyCopy { get; init; } = () => true;
+    public Func<bool> IsOnlyReplica { get; init; } = () => true;
 
     /// <summary>The distribution's systemd unit. See <see cref="DistributionUnit.Of(string)"/>.</summary>
     public string? Unit { get; init; }

@@ -162,7 +162,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     private StoredReplica NewCopy()
     {
-        var begin = ReplicaName.BeginOn(node);
+        var begin = ReplicaName.PrefixFor(node);
         return new StoredReplica($"{begin}{Guid.NewGuid():N}"[..(begin.Length + 8)], LogIndex.None, default);
     }
 

@@ -106,7 +106,7 @@ internal sealed class RestoredServer
     public void Prepare(string note)
     {
         Write(note, Recovery());
-        _server.StartsAsReplica();
+        _server.WriteStandbySignal();
         Files.Owner.Do(() => File.Delete(RecoverySignal));
     }
 
@@ -124,7 +124,7 @@ internal sealed class RestoredServer
             var session = await local.GetAsync(cancellationToken);
             if (await session.AskAsync(Replay, cancellationToken) is not [[var isReplica, var waits, var newest]])
                 continue;
-            if (await new ServerLimits(Files).HoldUpAsync(session, cancellationToken))
+            if (await new ServerLimits(Files).IsReplayPausedAsync(session, cancellationToken))
                 await _server.StopAtOnceAsync();
             else if (isReplica == "f" || waits == "RecoveryPause")
                 return newest;

@@ -99,7 +99,7 @@ internal sealed class FollowOrders(
     {
         try
         {
-            return await own.ReachSilenceAsync(order, cancellationToken);
+            return await own.DetachServerAsync(order, cancellationToken);
         }
         catch (DatabaseException e) when (e.IsLockedOut && !hold.IsOn)
         {
@@ -256,7 +256,7 @@ internal sealed class FollowOrders(
     /// whole: an operator may need them.</summary>
     private async Task ReachPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+        await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
     }
 
     private void BeginRejoin() =>
@@ -287,7 +287,7 @@ internal sealed class FollowOrders(
             {
                 own.Rewound.Remove();
                 state.Progress = state.Progress with { Followed = primary, IsReturning = false, Closed = null };
-                await stream.KeepFromArchiveAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
+                await stream.DisableArchivingAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
                 if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken))
                     break;
             }
@@ -300,7 +300,7 @@ internal sealed class FollowOrders(
         }
     }
 
-    public async Task FallSilentAsync(DetachReplica order, CancellationToken cancellationToken)
+    public async Task DetachForTakeoverAsync(DetachReplica order, CancellationToken cancellationToken)
     {
         if (own.Server.Running is null)
             hold.RefuseStart();
@@ -335,7 +335,7 @@ internal sealed class FollowOrders(
     {
         try
         {
-            return await own.ReachSilenceAsync(order, cancellationToken);
+            return await own.DetachServerAsync(order, cancellationToken);
         }
         catch (DatabaseException e) when (e.IsOfLostFile && !hold.IsOn)
         {

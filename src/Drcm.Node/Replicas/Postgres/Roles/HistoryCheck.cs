@@ -69,7 +69,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// and may lack commits that the former copy has confirmed (rule 7).</summary>
     /// <param name="end">End of the WAL of the detached replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
-    public void CheckLength(WalEnd end)
+    public void CheckSetBack(WalEnd end)
     {
         if (context.Memory.Stored is not { IsStray: false, Known: var known } || end >= known)
             return;
@@ -132,7 +132,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+        await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
         var facts = (await session.AskAsync(PrimaryHistoryQuery, cancellationToken))[0];
         var (own, other) = (TimelineFile.ForksOf(context.Files, end.Timeline), TimelineFile.Parse(facts[1] ?? ""));
         var isSameSystem = facts[0] == $"{unchecked((long)Control.System)}";

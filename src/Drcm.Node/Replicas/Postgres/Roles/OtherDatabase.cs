@@ -28,7 +28,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
+        await using var session = await WalSenderSession.OpenIfFullAsync(primary, files, cancellationToken);
         var system = await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken);
         return unchecked((ulong)long.Parse(system!, CultureInfo.InvariantCulture));
     }

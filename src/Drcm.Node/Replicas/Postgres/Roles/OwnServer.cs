@@ -55,11 +55,11 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
 
     /// <summary>Detaches the server, and returns the end of its WAL. A primary stops at once. Then the server runs as a
     /// replica that receives nothing, also after a restart.</summary>
-    public async Task<WalEnd> ReachSilenceAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    public async Task<WalEnd> DetachServerAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         async Task<WalEnd?> ReachAsync(CancellationToken token)
         {
-            var reached = await ReachSilenceAsync(order, [], token);
+            var reached = await DetachServerAsync(order, [], token);
             var isLocked =
                 order is DetachReplica
                 && Running.IsReady
@@ -70,11 +70,11 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             return end;
         context.Notice($"{context.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
         await StopAtOnceAsync();
-        return await ReachSilenceAsync(order, [LockedCatalog.NoSessions], cancellationToken);
+        return await DetachServerAsync(order, [LockedCatalog.NoSessions], cancellationToken);
     }
 
     /// <param name="settings">Extra settings, in case the server has to be started.</param>
-    private async Task<WalEnd> ReachSilenceAsync(
+    private async Task<WalEnd> DetachServerAsync(
         ReplicaOrder order,
         string[] settings,
         CancellationToken cancellationToken
@@ -126,7 +126,7 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             );
         Rewound.Remove();
         Origin.CheckSilent(order, end);
-        Origin.CheckLength(end);
+        Origin.CheckSetBack(end);
         return end;
     }
 
@@ -142,6 +142,6 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             return true;
         var session = await local.GetAsync(cancellationToken);
         return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null
-            || await Limits.HoldUpAsync(session, cancellationToken);
+            || await Limits.IsReplayPausedAsync(session, cancellationToken);
     }
 }

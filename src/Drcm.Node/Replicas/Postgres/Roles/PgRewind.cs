@@ -54,8 +54,8 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
-        if (session is SenderSession && await session.OneAsync(StuckCommitQuery, cancellationToken) is not null)
+        await using var session = await WalSenderSession.OpenIfFullAsync(primary, files, cancellationToken);
+        if (session is WalSenderSession && await session.OneAsync(StuckCommitQuery, cancellationToken) is not null)
             return false;
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
     }

@@ -41,7 +41,7 @@ internal sealed class PrimaryOrders(
         if (context.Memory.Stored.Used == order.Entry)
             return;
         if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal)
-            _ = await own.ReachSilenceAsync(order, CancellationToken.None);
+            _ = await own.DetachServerAsync(order, CancellationToken.None);
         if (order.History is [.., var promoted] && promoted.Copy != context.Memory.Stored.Name)
             return;
         state.Progress = state.Progress with { IsPromoting = true };
@@ -107,7 +107,7 @@ internal sealed class PrimaryOrders(
         state.ClearOrderProblems();
         // A daemon that was killed during the promotion has not put standby.signal back.
         if (own.Origin.LacksSignal)
-            own.Server.StartsAsReplica();
+            own.Server.WriteStandbySignal();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
         own.EndOverrides();
         await upkeep.LetNodesInAsync(session, cancellationToken);

@@ -62,7 +62,7 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>The commands that run before and after the sessions are ended; null: none.</summary>
-    public MoveCommands? Commands { get; init; }
+    public SwitchoverHooks? Commands { get; init; }
 
     /// <summary>Returns when the replica has all WAL, and the sessions of clients were told to end.
     /// The server lets no new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>

@@ -70,10 +70,10 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
     {
         while (!await FreeReplayAsync(session, cancellationToken))
         {
-            if (await limits.HoldUpAsync(session, cancellationToken))
+            if (await limits.IsReplayPausedAsync(session, cancellationToken))
                 throw new DatabaseException("its WAL needs higher limits than it has");
             await Task.Delay(PollInterval, server.Time, cancellationToken);
         }
-        server.StartsAsReplica();
+        server.WriteStandbySignal();
     }
 }

@@ -136,7 +136,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// <summary>Switches off the replica's archive command or library. A replica that somebody promotes would put its
     /// timeline into the archive, and restores follow the newest one.</summary>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
-    public async Task KeepFromArchiveAsync(
+    public async Task DisableArchivingAsync(
         PrimaryAddress primary,
         DatabaseSession session,
         CancellationToken cancellationToken
@@ -166,7 +166,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
             return;
         try
         {
-            await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+            await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
             await ask(session, Slot, cancellationToken);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
@@ -187,7 +187,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     {
         try
         {
-            await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+            await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
             if (await needed(session) is not { } position)
                 return false;
             if (Slot.Length > 0)

@@ -21,7 +21,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     private readonly ReplicaComparison _comparison = new(context);
     private readonly ReplicaSlots _slots = new();
     private readonly UnappliedCommits _unapplied = new(context);
-    private (long At, bool IsPrimary, ReplicaSettings Own, ReplicaSettings? OfPrimary, TlsDemand? Tls)? _compared;
+    private (long At, bool IsPrimary, ReplicaSettings Own, ReplicaSettings? OfPrimary, TlsRequirement? Tls)? _compared;
     private string? _whyClosed;
     private (int Reloads, LogIndex? Entry) _basis;
     private bool _isMasked;

@@ -114,7 +114,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
         if (known.Any(s => s.Used == digest))
             return true;
         if (order is Serve)
-            return context.IsOnlyCopy();
+            return context.IsOnlyReplica();
         var before = others.Count(c => IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0);
         return now - _wanted.Since >= before * Turn;
     }

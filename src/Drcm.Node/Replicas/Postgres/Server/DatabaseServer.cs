@@ -62,7 +62,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             await RemoveLeftoversAsync(cancellationToken);
             ReplicaSlots.RemoveAll(files);
         }
-        StartsAsReplica();
+        WriteStandbySignal();
         _ = OverridingSettings.Remove(files, notice);
         await AroundStart(() => StartWithNeedsAsync(settings, cancellationToken));
     }
@@ -115,7 +115,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>Creates <c>standby.signal</c>, so that the server next starts as a replica, whoever starts it.
     /// PostgreSQL removes the file when it becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
-    public void StartsAsReplica() => files.Owner.Store(files.StandbySignal, "");
+    public void WriteStandbySignal() => files.Owner.Store(files.StandbySignal, "");
 
     /// <summary>Has the server read its settings, without a session.</summary>
     public void Reload()

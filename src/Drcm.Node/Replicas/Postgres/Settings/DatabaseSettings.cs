@@ -16,7 +16,7 @@ internal sealed class DatabaseSettings(
     DatabaseFiles files,
     Func<ImmutableArray<string>>? nodes = null,
     SettingsFile? shared = null,
-    Func<TlsDemand?>? tls = null
+    Func<TlsRequirement?>? tls = null
 )
 {
     /// <summary>A name that no replica has. <see cref="WriteMarked"/> puts it first in the list.</summary>

@@ -125,7 +125,7 @@ internal sealed class ReplicaComparison(ReplicaContext context)
             catch (DatabaseException e)
             {
                 // Other errors are about drcm's login there.
-                if (e.IsOfLocale)
+                if (e.IsLocaleMissing)
                     return $"it cannot open the database {row[0]}; "
                         + $"install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres "
                         + $"restart {context.Database}";

@@ -32,7 +32,7 @@ internal sealed class ServerLimits(DatabaseFiles files)
 
     /// <summary>Whether the server has paused its replay until it is started with higher values.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task<bool> HoldUpAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    public async Task<bool> IsReplayPausedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         await session.OneAsync(
             "select 1 from pg_stat_activity where backend_type = 'startup' and wait_event = 'RecoveryPause'",
             cancellationToken

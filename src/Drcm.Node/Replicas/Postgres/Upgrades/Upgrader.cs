@@ -145,7 +145,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
             NewCluster.WriteSettings(context, files);
             await prepared.Program.RunAsync(token);
-            new DatabaseServer(files).StartsAsReplica();
+            new DatabaseServer(files).WriteStandbySignal();
             DurableFile.FlushDirectory(Path.Combine(_files.Data, "global"));
             isDone = true;
         }
@@ -185,7 +185,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             if (!File.Exists(control))
                 SiblingFolders.Move($"{control}.old", control);
         });
-        new DatabaseServer(_files).StartsAsReplica();
+        new DatabaseServer(_files).WriteStandbySignal();
         context.Memory.EndPromotion();
         _stateFile.Store(note with { After = 0, Copy = "" });
         context.Notice($"{context.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");

@@ -62,7 +62,7 @@ internal static class AcceptedLoss
     /// lost node may have replaced it in entries that are lost too.</summary>
     /// <param name="lost">The lost nodes that had a copy.</param>
     /// <returns>Null: there are none, or <see cref="AfterRecovery"/> applies.</returns>
-    public static ReasonedEvent? BesideLastPrimary(DatabaseState database, ImmutableArray<NodeId> lost)
+    public static ReasonedEvent? AfterRecoveryWithPrimary(DatabaseState database, ImmutableArray<NodeId> lost)
     {
         var last = database.Last;
         if (database.IsLossAccepted || lost.IsEmpty || lost.Contains(last.Node))
@@ -116,7 +116,7 @@ internal static class AcceptedLoss
     /// <summary>Why the last primary may still acknowledge commits although its node is down, with the remedy; null: no
     /// replica receives WAL from it.</summary>
     public static string? WhyStillServing(DatabaseState database, DatabaseView view) =>
-        view.StillFed(database) is [_, ..] fed && database.Last.Node is var last
+        view.StillStreaming(database) is [_, ..] fed && database.Last.Node is var last
             ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(fed)}, and may "
                 + $"acknowledge rows of {database.FullName}: start drcm on {last}, or switch that host off"
             : null;

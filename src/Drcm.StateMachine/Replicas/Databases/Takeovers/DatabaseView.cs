@@ -74,7 +74,7 @@ public sealed record DatabaseView
         primary is { UserSlots: [_, ..] slots } ? $"; another primary will not have the replication slots {slots}" : "";
 
     /// <summary>The nodes that still receive WAL from the last primary, although its node is down.</summary>
-    public NodeId[] StillFed(DatabaseState database) =>
+    public NodeId[] StillStreaming(DatabaseState database) =>
         database.AwaitsPrimary || Up.Contains(database.Last.Node)
             ? []
             :

@@ -207,7 +207,7 @@ public sealed class LocalReplicaTests
             ListAt = new LogIndex(1),
         };
 
-    private static MoveCommands NoCommands() => new(Self, TimeProvider.System, _ => { });
+    private static SwitchoverHooks NoCommands() => new(Self, TimeProvider.System, _ => { });
 
     private static PostgresServers Finding(Func<ReplicaContext> context) => new((_, _) => Task.FromResult(context()));
 

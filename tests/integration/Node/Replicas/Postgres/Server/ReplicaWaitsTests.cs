@@ -66,7 +66,7 @@ public sealed class ReplicaWaitsTests : IDisposable
             servers,
             () => { },
             _ => { },
-            new MoveCommands(Self, _clock, _ => { }),
+            new SwitchoverHooks(Self, _clock, _ => { }),
             time: _clock
         );
 

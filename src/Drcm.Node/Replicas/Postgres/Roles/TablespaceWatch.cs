@@ -3,7 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices a missing tablespace, such as one whose disk is not mounted, for the replica's reports.</summary>
-internal sealed class LackingTablespace(DatabaseFiles files)
+internal sealed class TablespaceWatch(DatabaseFiles files)
 {
     private long? _since;
 

@@ -8,7 +8,7 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Inspects a replicated directory: its identity, its mounts, whether it is empty, and what its file system
 /// supports. Also flushes that file system.</summary>
-internal static partial class DirectoryLook
+internal static partial class DirectoryInspector
 {
     /// <summary>Reads the facts that later show whether the directory was replaced or mounted again.</summary>
     /// <param name="rules">The options that decide which files a push replaces.</param>

@@ -10,7 +10,7 @@ namespace Drcm.Node.Replicas.Databases;
 /// time. They typically pause and resume a connection pooler. Nothing is stored: each primary runs <c>after_move</c>
 /// once, because an earlier daemon may have run <c>before_move</c>. Thread-safe.</summary>
 /// <param name="notice">Receives what an administrator should know.</param>
-internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string> notice) : IAsyncDisposable
+internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<string> notice) : IAsyncDisposable
 {
     /// <summary>How long <c>after_move</c> waits for a primary and its address. Then it runs anyway, and paused clients
     /// get errors.</summary>

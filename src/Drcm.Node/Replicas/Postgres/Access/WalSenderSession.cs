@@ -4,7 +4,7 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// clients' commits may wait for the very replica that asks, so no connection would ever become free. A connection with
 /// <c>replication=database</c> runs SQL, and counts against <c>max_wal_senders</c> instead. It allows only the simple
 /// protocol, which Npgsql lacks, so each statement is a call of <c>psql</c>.</summary>
-internal sealed class SenderSession : ISqlSession
+internal sealed class WalSenderSession : ISqlSession
 {
     /// <summary>Separates the rows from warnings, which come first.</summary>
     private const string Start = "\u0002";
@@ -20,7 +20,7 @@ internal sealed class SenderSession : ISqlSession
     private readonly DatabaseFiles _files;
     private readonly DatabaseException _refusal;
 
-    private SenderSession(PrimaryAddress primary, DatabaseFiles files, DatabaseException refusal) =>
+    private WalSenderSession(PrimaryAddress primary, DatabaseFiles files, DatabaseException refusal) =>
         (_primary, _files, _refusal) = (primary, files, refusal);
 
     /// <summary>Opens an ordinary session, or falls back to a WAL sender if the primary has too many clients.</summary>
@@ -37,7 +37,7 @@ internal sealed class SenderSession : ISqlSession
         }
         catch (DatabaseException e) when (e.IsFull)
         {
-            return new SenderSession(primary, files, e);
+            return new WalSenderSession(primary, files, e);
         }
     }
 

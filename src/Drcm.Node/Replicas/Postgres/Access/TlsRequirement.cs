@@ -10,7 +10,7 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <param name="Mode">Stricter than <see cref="ReplicationTls.Prefer"/>.</param>
 /// <param name="Authorities">See <see cref="DatabaseDefinition.TlsAuthorities"/>.</param>
 /// <param name="Name">Host name of the other node.</param>
-internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string Name)
+internal sealed record TlsRequirement(ReplicationTls Mode, string Authorities, string Name)
 {
     /// <summary><c>sslmode</c> of libpq.</summary>
     public string Word =>
@@ -25,7 +25,7 @@ internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string
     public bool Verifies => Mode >= ReplicationTls.VerifyCa;
 
     /// <returns>Null: the database's configuration does not require TLS.</returns>
-    public static TlsDemand? Of(DatabaseDefinition row, string name) =>
+    public static TlsRequirement? Of(DatabaseDefinition row, string name) =>
         row.Tls == ReplicationTls.Prefer ? null : new(row.Tls, row.TlsAuthorities, name);
 
     /// <summary>Makes a handshake check the certificate as libpq does. Reads the authorities at once.</summary>

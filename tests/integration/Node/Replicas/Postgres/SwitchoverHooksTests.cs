@@ -9,7 +9,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
 /// <summary>When the commands around a planned move run on the node a.</summary>
-public sealed class MoveCommandsTests : IAsyncDisposable
+public sealed class SwitchoverHooksTests : IAsyncDisposable
 {
     private static readonly NodeId A = new("a");
     private static readonly NodeId B = new("b");
@@ -17,12 +17,12 @@ public sealed class MoveCommandsTests : IAsyncDisposable
     private readonly string _file = Path.GetTempFileName();
     private readonly ConcurrentQueue<string> _notices = [];
     private readonly Clock _clock = new();
-    private readonly MoveCommands _commands;
+    private readonly SwitchoverHooks _commands;
     private PostgresDefinition _row;
 
-    public MoveCommandsTests()
+    public SwitchoverHooksTests()
     {
-        _commands = new MoveCommands(A, _clock, _notices.Enqueue);
+        _commands = new SwitchoverHooks(A, _clock, _notices.Enqueue);
         _row = new PostgresDefinition
         {
             Id = new ResourceId(ResourceKind.Postgres, "shop"),
@@ -56,7 +56,7 @@ public sealed class MoveCommandsTests : IAsyncDisposable
         await _commands.BeginAsync(Test);
         _commands.End(isSwitchedOver: true);
 
-        _clock.Pass(MoveCommands.ReachTimeout);
+        _clock.Pass(SwitchoverHooks.ReachTimeout);
         _commands.See(isPrimary: false);
 
         await UntilAsync("after_move a", "before_move a", "after_move a");
@@ -113,7 +113,7 @@ public sealed class MoveCommandsTests : IAsyncDisposable
         await ServeAsync();
         await Wait.UntilAsync(() => _commands.Problem is not null, Test);
 
-        _clock.Pass(MoveCommands.RetryIntervalMax);
+        _clock.Pass(SwitchoverHooks.RetryIntervalMax);
         _commands.See(isPrimary: true);
 
         await Wait.UntilAsync(() => _commands.Problem is null, Test);

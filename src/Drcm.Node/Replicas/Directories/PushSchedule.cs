@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>The push schedule of one row of <c>[CM_REPLICATION]</c>: when the last push to each node began, and whether
 /// the next one is due. Thread-safe.</summary>
-internal sealed class RowState
+internal sealed class PushSchedule
 {
     /// <summary>Delay before a refused push is retried. Such a push transferred nothing, so an early retry costs
     /// little.</summary>
