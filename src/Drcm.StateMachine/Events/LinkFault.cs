@@ -53,7 +53,8 @@ public static class LinkFaults
             LinkFault.Off => $"on {node}: ip link set {link} up",
             LinkFault.Missing => $"create it on {node}, or correct its rows in [CM_IPADDRS]",
             LinkFault.Silent => "check the switch and these neighbours",
-            LinkFault.GateStuck => $"on {node}, nft monitor shows whether a program changes nftables all the time",
+            LinkFault.GateStuck => $"on {node}, look for a huge ruleset, or with nft monitor for a program that "
+                + "keeps changing it",
         };
 
     private static string Name(NodeId node, string link) =>

@@ -26,11 +26,8 @@ internal static class GateText
     }
 
     /// <summary>The tables of other nodes that have the same run directory.</summary>
-    /// <param name="listing">Lines such as <c>table inet NAME</c>.</param>
-    internal static IEnumerable<string> OfOtherNodes(string listing, string own) =>
-        listing
-            .Split('\n')
-            .Select(line => line.Split(' ')[^1])
+    internal static IEnumerable<string> OfOtherNodes(IEnumerable<string> tables, string own) =>
+        tables
             .Distinct()
             .Where(table =>
                 table != own
@@ -161,14 +158,10 @@ internal static class GateText
         var milliseconds = (long)time.TotalMilliseconds;
         if (milliseconds < 1)
             return;
-        text.Append(
-            CultureInfo.InvariantCulture,
-            $"add element inet {table} lease {{ ip timeout {milliseconds}ms, ip6 timeout {milliseconds}ms }}\n"
-        );
-        text.Append(
-            CultureInfo.InvariantCulture,
-            $"add element arp {table} lease {{ arp timeout {milliseconds}ms }}\n"
-        );
+        const string type = "type ether_type; flags timeout";
+        var timeout = $"timeout {milliseconds}ms";
+        AppendSet(text, $"inet {table}", "lease", type, [$"ip {timeout}", $"ip6 {timeout}"]);
+        AppendSet(text, $"arp {table}", "lease", type, [$"arp {timeout}"]);
     }
 
     internal static void AppendRemoval(StringBuilder text, string table)
@@ -187,41 +180,33 @@ internal static class GateText
         ImmutableArray<ScopedAddress> all
     )
     {
-        AppendLimited(text, table, set, all);
-        IPAddress[] addresses = [.. all.Where(a => a.Zone.Length == 0).Select(a => a.Address)];
-        var four = string.Join(
-            ", ",
-            (object[])[.. addresses.Where(a => a.AddressFamily == AddressFamily.InterNetwork)]
-        );
-        if (four.Length > 0)
-        {
-            text.Append(CultureInfo.InvariantCulture, $"add element inet {table} {set}4 {{ {four} }}\n");
-            text.Append(CultureInfo.InvariantCulture, $"add element arp {table} {set}4 {{ {four} }}\n");
-        }
-        IPAddress[] six = [.. addresses.Where(a => a.AddressFamily == AddressFamily.InterNetworkV6)];
-        if (six.Length == 0)
+        var (inet, arp) = ($"inet {table}", $"arp {table}");
+        var plain = all.Where(a => a.Zone.Length == 0).ToLookup(a => a.Address.AddressFamily, a => a.Address);
+        var (four, six) = (plain[AddressFamily.InterNetwork], plain[AddressFamily.InterNetworkV6]);
+        AppendSet(text, inet, $"{set}4", "type ipv4_addr", four);
+        AppendSet(text, arp, $"{set}4", "type ipv4_addr", four);
+        AppendSet(text, inet, $"{set}6", "type ipv6_addr", six);
+        var targets = six.Select(a => $"0x{Convert.ToHexStringLower(a.GetAddressBytes())}");
+        AppendSet(text, inet, targetSet, "typeof @th,64,128", targets);
+
+        var zoned = all.Where(a => a.Zone.Length > 0)
+            .ToLookup(
+                a => a.Address.AddressFamily,
+                a => $"\"{a.Zone}\" . {new IPAddress(a.Address.GetAddressBytes())}"
+            );
+        AppendSet(text, arp, $"zone{set}4", "type ifname . ipv4_addr", zoned[AddressFamily.InterNetwork]);
+        AppendSet(text, inet, $"zone{set}6", "type ifname . ipv6_addr", zoned[AddressFamily.InterNetworkV6]);
+    }
+
+    /// <summary>Adds elements by declaring their set again. Before <c>add element</c>, libnftables would read the
+    /// interval sets of all tables, which takes seconds with a large block list.</summary>
+    private static void AppendSet(StringBuilder text, string table, string set, string type, IEnumerable<object> items)
+    {
+        if (string.Join(", ", items) is not [_, ..] elements)
             return;
         text.Append(
             CultureInfo.InvariantCulture,
-            $"add element inet {table} {set}6 {{ {string.Join(", ", (object[])six)} }}\n"
+            $"table {table} {{ set {set} {{ {type}; elements = {{ {elements} }}; }}; }}\n"
         );
-        var targets = string.Join(", ", six.Select(a => $"0x{Convert.ToHexStringLower(a.GetAddressBytes())}"));
-        text.Append(CultureInfo.InvariantCulture, $"add element inet {table} {targetSet} {{ {targets} }}\n");
-    }
-
-    private static void AppendLimited(StringBuilder text, string table, string set, ImmutableArray<ScopedAddress> all)
-    {
-        foreach (var family in all.Where(a => a.Zone.Length > 0).GroupBy(a => a.Address.AddressFamily))
-        {
-            var elements = string.Join(
-                ", ",
-                family.Select(a => $"\"{a.Zone}\" . {new IPAddress(a.Address.GetAddressBytes())}")
-            );
-            text.Append(
-                CultureInfo.InvariantCulture,
-                $"add element {(family.Key == AddressFamily.InterNetwork ? "arp" : "inet")} {table} "
-                    + $"zone{set}{(family.Key == AddressFamily.InterNetwork ? 4 : 6)} {{ {elements} }}\n"
-            );
-        }
     }
 }

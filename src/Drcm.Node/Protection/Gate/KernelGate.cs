@@ -58,6 +58,9 @@ internal sealed partial class KernelGate : IDisposable
     /// <summary>Longest time between two repairs, even after one that has hung.</summary>
     private static readonly TimeSpan RepairPauseMax = TimeSpan.FromSeconds(30);
 
+    /// <summary>Time after which a call of libnftables is a <see cref="Problem"/>. It cannot be ended.</summary>
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+
     private readonly RulesetWatch _ruleset = new();
     private readonly Lock _lock = new();
     private readonly AutoResetEvent _changed = new(initialState: false);
@@ -190,7 +193,7 @@ internal sealed partial class KernelGate : IDisposable
         }
         if (problem is not null)
             _covered = [];
-        else if (!hasTables)
+        else if (!hasTables || _covered.Count == 0)
             _covered = order.Gated.ToFrozenSet();
         if (problem is not null && !_renewal.HasTables)
             _written = null;
@@ -229,7 +232,7 @@ internal sealed partial class KernelGate : IDisposable
             _ruleset.Reset();
         var (generation, started) = (_ruleset.Generation(), MonotonicClock.Now);
         var early = order with { Until = order.Until - delay };
-        if (Call(nft => nft.Run(CommandsOf(nft, early, isWhole)), order.Open) is { } error)
+        if (Call(nft => nft.Run(CommandsOf(early, isWhole)), order.Open) is { } error)
             return error;
         _ruleset.CountOwn(generation);
         _written = order;
@@ -247,26 +250,33 @@ internal sealed partial class KernelGate : IDisposable
             Writing?.Invoke();
             return call(nft);
         });
-        GateOrder? renewed = null;
+        // Each renewal makes the library start again, so only a mere repair may be held up by them.
+        var isRepair = _written is { Open.IsEmpty: false } && AreSame(opening, _written.Open);
+        var (renewed, started) = (default(GateOrder), MonotonicClock.Now);
         while (_writer.IsBusy)
         {
             GateOrder? order;
             lock (_lock)
                 order = _order;
-            if (order is not null && !ReferenceEquals(order, renewed) && (order.Until is null || order.Opens(opening)))
+            if (isRepair && order is not null && !ReferenceEquals(order, renewed) && AreSame(order.Open, opening))
                 _ = TryRenew(renewed = order);
-            _changed.WaitOne();
+            if (MonotonicClock.Now - started > (isRepair && !_renewal.HasTables ? CheckInterval : CallTimeout))
+            {
+                _covered = [];
+                Tell("its rules cannot be written, because libnftables does not finish reading the ruleset");
+            }
+            _changed.WaitOne(CheckInterval);
         }
         return _writer.Error;
     }
 
-    private byte[] CommandsOf(Nftables nft, GateOrder order, bool isWhole)
+    private byte[] CommandsOf(GateOrder order, bool isWhole)
     {
         var text = new StringBuilder();
         if (isWhole)
         {
             // A ruleset that was saved on another node, or before a rename, would block the addresses here.
-            foreach (var table in GateText.OfOtherNodes(nft.ListTables(), _table))
+            foreach (var table in GateText.OfOtherNodes(TableList.Read(), _table))
                 GateText.AppendRemoval(text, table);
             GateText.AppendTables(text, _table, order.Gated, order.HasZones);
         }

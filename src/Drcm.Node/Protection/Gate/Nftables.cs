@@ -63,15 +63,6 @@ internal sealed unsafe partial class Nftables : IDisposable
         return text.Split('\n', 2)[0] is { Length: > 0 } line ? line : "nft gives no reason";
     }
 
-    /// <returns>The output of <c>list tables</c>.</returns>
-    internal string ListTables()
-    {
-        fixed (byte* command = "list tables\0"u8)
-            _ = Run(_context, command);
-        _ = Errors(_context);
-        return Marshal.PtrToStringUTF8(Output(_context)) ?? "";
-    }
-
     public void Dispose()
     {
         if (_context != 0)

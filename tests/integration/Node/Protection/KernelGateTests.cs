@@ -206,6 +206,20 @@ public sealed class KernelGateTests
             Wait.UntilAsync(text, async _ => (await LeaseAsync()).Contains(text, StringComparison.Ordinal), Test);
     }
 
+    /// <summary>With a block list of 80,000 networks, that command took longer than a lease.</summary>
+    [Fact]
+    public void Commands_AnyAddresses_DoNotMakeTheLibraryReadOtherSets()
+    {
+        ImmutableArray<ScopedAddress> all = [Four, Six, new(Four, "eth0"), new(Six, "eth0")];
+        var text = new StringBuilder();
+
+        GateText.AppendTables(text, Table, all, hasZones: true);
+        GateText.AppendOpen(text, Table, new GateOrder(all, all, Long));
+        GateText.AppendLease(text, Table, Long);
+
+        Assert.DoesNotContain("add element", text.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Order_NobodyElseChangesAnything_TheTablesStay()
     {
