@@ -50,8 +50,9 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
             return IsHandover(kind, request) ? null : new(NoSay(from.Value));
         if (!isBehind)
             removed.Note(from.Value, request.Address);
-        // A recovery compares the logs of nodes that may not know of each other yet.
-        if (RequestKinds.IsHello(kind) || kind == PeerKind.LogTip)
+        // A recovery compares the logs of nodes that may not know of each other yet. A node that was removed in a
+        // newer generation sends nothing but hellos, so their refusal has to tell it.
+        if (RequestKinds.IsHello(kind, request.Body.Span, view.Generation) || kind == PeerKind.LogTip)
             return null;
         return isBehind
             ? new($"{self} is still reading its log, and does not know {from} yet; try again")

@@ -15,7 +15,11 @@ public static class RequestKinds
     /// <summary>Whether the log itself sends this kind of request.</summary>
     public static bool IsOfLog(byte kind) => kind < 2 * GenerationRequests.LaterKinds;
 
-    /// <summary>Whether the request only asks if there is a cluster, and who its members are. Hosts with empty spools
-    /// that got no answer would begin a second cluster.</summary>
-    public static bool IsHello(byte kind) => kind is Hello or Hello + GenerationRequests.LaterKinds;
+    /// <summary>Whether the request is a hello of a node in the generation with that number.</summary>
+    public static bool IsHello(byte kind, ReadOnlySpan<byte> body, long generation) =>
+        generation == 0
+            ? kind == Hello
+            : kind == Hello + GenerationRequests.LaterKinds
+                && body is [_, .. var name]
+                && name.StartsWith(Encoding.UTF8.GetBytes($"{generation} "));
 }

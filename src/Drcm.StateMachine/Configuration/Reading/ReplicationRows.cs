@@ -122,7 +122,8 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
         var homes = definition.Nodes.Count(n => n.HomeResources.Contains(resource.Id));
         if (homes != 1)
             return (at.At, $"{resource.Id} is at home on {homes} nodes", "follow a resource with one home");
-        return definition.Nodes.Any(n => n.Backups.Any(b => b.Resource == resource.Id))
+        // The row outlasts the removal of the other node of two, for the node that joins next.
+        return definition.Nodes.Length == 1 || definition.Nodes.Any(n => n.Backups.Any(b => b.Resource == resource.Id))
             ? null
             : (at.At, $"{resource.Id} has no backup node to push to", "list it in node_backup_* of one");
     }

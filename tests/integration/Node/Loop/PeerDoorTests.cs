@@ -28,11 +28,18 @@ public sealed class PeerDoorTests
     [Fact]
     public void Check_RemovedNode_LearnsOnlyThat()
     {
-        Assert.Equal([RequestKinds.Hello, RequestKinds.Hello + 8, PeerKind.LogTip], Admitted("n4", Now));
+        Assert.Equal([RequestKinds.Hello, PeerKind.LogTip], Admitted("n4", Now with { Generation = 0 }));
         Assert.Empty(Admitted("?n4", Now));
         var refusal = _door.Check(RequestKinds.Follow, new("n4", default), Now)!;
         Assert.Equal((2, 50), (refusal.Generation, refusal.RemovedAt));
     }
+
+    [Theory]
+    [InlineData(RequestKinds.Hello, "", 50L)]
+    [InlineData(RequestKinds.Hello + 8, "\u00061 n4 7", 50L)]
+    [InlineData(RequestKinds.Hello + 8, "\u00062 n1 7", null)]
+    public void Check_HelloOfARemovedNode_TellsItUnlessTheLogCan(int kind, string body, long? removedAt) =>
+        Assert.Equal(removedAt, _door.Check((byte)kind, new("n4", Encoding.UTF8.GetBytes(body)), Now)?.RemovedAt);
 
     [Fact]
     public void Check_NodeThatLeaves_GetsTheLogAndIsNotToldToRelease()
