@@ -95,6 +95,9 @@ internal sealed class Pusher(
         );
         if (permission.WhyNot.Length > 0)
             return new(PushOutcome.Refused, permission.WhyNot);
+        // The receiver may have taken seconds to answer.
+        if (DirectoryCheck.WhyNotSource(row) is { } emptied)
+            return new(PushOutcome.Refused, emptied);
         var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
         var transfer = new Transfer(row, to, permission, limit, (words, left) =>
             RsyncAsync(row, to, token, words, left, cancellationToken)
@@ -105,7 +108,10 @@ internal sealed class Pusher(
         var done = question with { IsDone = true, IsDirectoryDone = true };
         var recorded = await receiver.AskAsync(to.Id, done, cancellationToken);
         if (recorded.WhyNot.Length > 0)
-            return new(PushOutcome.Failed, $"the files were copied, but {to.Id} could not record it: {recorded.WhyNot}");
+            return new(
+                PushOutcome.Failed,
+                $"the files were copied, but {to.Id} could not record it: {recorded.WhyNot}"
+            );
         BestEffort.Do(() => copies.Records.Change(place, record => record.Pushed()));
         var aside = recorded.IsJudged ? recorded.Aside : Path.GetDirectoryName(permission.Aside);
         return string.IsNullOrEmpty(aside)

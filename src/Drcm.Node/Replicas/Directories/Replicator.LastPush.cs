@@ -70,7 +70,10 @@ internal sealed partial class Replicator
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            while (MonotonicClock.Now - began < StopsTimeout && !Moving(await _readState(), pair).All(last.Stopped.ContainsKey))
+            while (
+                MonotonicClock.Now - began < StopsTimeout
+                && !Moving(await _readState(), pair).All(last.Stopped.ContainsKey)
+            )
                 await Task.Delay(StopsPollInterval, TimeProvider.System, ended);
             await Task.WhenAll(
                 _lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended))

@@ -69,10 +69,10 @@ internal sealed partial class Replicator
         var side = ActiveSide.OfPair(state, primary, backup);
         if (side.Node == _self)
             _copies.Writing(name, side.Token);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
-            return [Grant(whyNot)];
         if (request.Directory.Length == 0)
             _copies.Records.NoteMissing(name);
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+            return [Grant(whyNot)];
         var other = _self == primary ? backup : primary;
         if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up)
             return [Grant($"{other} is down")];

@@ -24,6 +24,7 @@ internal sealed partial class Replicator
             {
                 if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken))
                     return $"a push of {row.Name} to this node does not end";
+                _copies.Records.NoteMissing(name);
                 if (request.Token != LogIndex.None)
                     _copies.Writing(name, request.Token);
             }

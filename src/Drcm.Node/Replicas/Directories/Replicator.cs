@@ -129,7 +129,13 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         )
             push.End();
         var schedule = _rows.GetOrAdd(row.Name, _ => new PushSchedule());
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows))
+        if (!IsStarted(state, row.Follows))
+        {
+            // No push looks at the directory now, and this is when people work on it.
+            BestEffort.Do(() => _copies.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
+            return;
+        }
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null)
             return;
         if (schedule.Busy.CurrentCount == 0)
             return;
@@ -187,7 +193,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                         LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
                     if (isNews && result.Warning.Length > 0)
                         LogIncomplete(row.Name, result.Warning);
-                    var isReported = !isNews || await _reportToLeader(Report(state, row, result, options), cancellationToken);
+                    var isReported =
+                        !isNews || await _reportToLeader(Report(state, row, result, options), cancellationToken);
                     if (!isReported)
                         Results.ForgetReported(row.Name, target);
                     if (!isReported || result.Outcome == PushOutcome.Refused)

@@ -234,6 +234,21 @@ public sealed class SetAsideStories
         Assert.Equal("a=only", await cluster.AsideAsync(2, Www));
     }
 
+    [Theory]
+    [InlineData($"www, ip:front, {Www}, mirror", Push)]
+    [InlineData("", SyncCluster.Script)]
+    public async Task Push_DirectoryWasEmptyWhileItsResourceWasStopped_KeepsTheOnlyCopy(string row, string push)
+    {
+        const string setup = $"mkdir {Www}; echo RsyncMirror {Www} >/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
+        await using var cluster = await SyncCluster.StartAsync(row, $"{setup}; echo only >{Www}/a", setup);
+        await cluster.OnAsync(1, $"{push}; drcm resource stop ip:front --wait");
+
+        await cluster.OnAsync(1, $"rm {Www}/a; {push} || true; drcm resource start ip:front --wait");
+        await cluster.OnAsync(1, $"touch {Www}/app.log; {push}");
+
+        Assert.Equal("a=only", await cluster.AsideAsync(2, Www));
+    }
+
     [Fact]
     public async Task Push_KeepsFailing_IsAFindingUntilOneSucceeds()
     {
