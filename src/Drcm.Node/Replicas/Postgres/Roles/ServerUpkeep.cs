@@ -23,7 +23,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     private readonly UnappliedCommits _unapplied = new(context);
     private (long At, bool IsPrimary, ReplicaSettings Own, ReplicaSettings? OfPrimary, TlsRequirement? Tls)? _compared;
     private string? _whyClosed;
-    private (int Reloads, LogIndex? Entry) _basis;
+    private (int Reloads, string? LoadedAt, LogIndex? Entry) _basis;
     private bool _isMasked;
 
     public WalArchive Archive { get; } = new(context);
@@ -192,7 +192,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         if (_compared?.IsPrimary != (order is Serve))
             (_compared, Unlike, _whyClosed) = (null, null, null);
         // A reload may have brought another certificate, and a promotion another primary.
-        var basis = (Shared.Reloads, (order as Follow)?.Entry);
+        var loadedAt = await session.OneAsync("select pg_conf_load_time()::text", cancellationToken);
+        var basis = (Shared.Reloads, loadedAt, (order as Follow)?.Entry);
         if (_basis != basis && _compared is { } former)
             _compared = former with { At = 0 };
         _basis = basis;
