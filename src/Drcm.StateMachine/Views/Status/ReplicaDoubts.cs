@@ -43,6 +43,7 @@ internal static class ReplicaDoubts
                 : copy with
                 {
                     Behind = primary is null ? copy.Behind : null,
+                    DelayMs = primary is null ? copy.DelayMs : null,
                     Note = isUncertain && copy.Node != line.Primary && copy.Note.Length == 0 ? why : copy.Note,
                 };
     }

@@ -3,6 +3,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Status;
 
@@ -88,6 +89,14 @@ internal static class LossTrial
     private static void CompareForecast(World world, ClusterStatus status, ForecastResult forecast)
     {
         var checks = world.Statements!;
+        // A forecast assumes that stops succeed. In a maintenance, nothing repairs one that has failed.
+        if (
+            world.Drbd is not null
+            && Maintenance.Covers(world.Truth, DiskCluster.Slot)
+            && world.IsPair
+            && !world.InForce.GoesAlone
+        )
+            return;
         foreach (var (slot, _, after) in forecast.Owners)
         {
             var id = slot.Resource;

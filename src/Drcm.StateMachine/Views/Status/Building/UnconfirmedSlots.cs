@@ -36,8 +36,9 @@ internal static class UnconfirmedSlots
         var isTrusted =
             status.Cluster.HasQuorum
             && !status.Nodes.Any(node => node.Name == owner.Id.Value && node.Doubt is not null);
+        // A recovery has a quorum before the other nodes have reported what they released.
         if (seen.RecentReportOf(owner.Id) is not { } report)
-            return isTrusted ? [] : owned;
+            return isTrusted && status.Recovery is not { Missing.IsEmpty: false } ? [] : owned;
         if (report.Incarnation != owner.Incarnation || report.Applied < owner.StartedAt)
         {
             // A daemon that has not read of its own start does not know yet what it has. A quick restart stops nothing.

@@ -139,7 +139,11 @@ internal static class SlotFindings
     /// <summary>Why the leader may never learn the result of a start or stop; null: nothing speaks for that.</summary>
     private static string? WhyStuck(ClusterStatus status, SlotLine slot) =>
         (status.At - slot.Since)?.TotalMilliseconds > status.Cluster.DeadAfterMs
-            ? status.Nodes.FirstOrDefault(node => node.Name == slot.Owner && !node.ExpiredBy.IsEmpty)?.Doubt
+            ? status
+                .Nodes.FirstOrDefault(node =>
+                    node.SilentMs is not null || (node.Name == slot.Owner && !node.ExpiredBy.IsEmpty)
+                )
+                ?.Doubt
             : null;
 
     private static IEnumerable<Finding> Running(ClusterStatus status)
