@@ -154,7 +154,9 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
             if (_isDisposed || !ReferenceEquals(due, _due))
                 return;
             var seconds = Math.Min(2 * due.RetryDelay?.TotalSeconds ?? 1, RetryIntervalMax.TotalSeconds);
-            _due = result.Succeeded ? null : new DueRun(time.GetTimestamp()) { RetryDelay = TimeSpan.FromSeconds(seconds) };
+            _due = result.Succeeded
+                ? null
+                : new DueRun(time.GetTimestamp()) { Undo = due.Undo, RetryDelay = TimeSpan.FromSeconds(seconds) };
             Problem = result.Succeeded ? null : $"after_move fails on {self}, and is repeated: {result.Summary}";
             if (Problem is null || due.RetryDelay is not null)
                 return;

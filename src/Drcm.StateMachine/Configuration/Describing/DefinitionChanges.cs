@@ -154,10 +154,10 @@ public static class DefinitionChanges
                 yield return $"+ node {node.Id} ({Role(node)})";
             else if (Role(before) != Role(node))
                 yield return $"~ node {node.Id}: {Role(before)} -> {Role(node)}";
-            else if (!before.KeepAliveAddresses.SequenceEqual(node.KeepAliveAddresses))
+            if (before is not null && !before.KeepAliveAddresses.SequenceEqual(node.KeepAliveAddresses))
                 yield return $"~ node {node.Id}: keep_alive_ip {string.Join(", ", before.KeepAliveAddresses)} -> "
                     + $"{string.Join(", ", node.KeepAliveAddresses)}";
-            else if (before.Hostname != node.Hostname)
+            if (before is not null && before.Hostname != node.Hostname)
                 yield return $"~ node {node.Id}: hostname {before.Hostname} -> {node.Hostname}";
         }
         foreach (var node in from.Nodes.Where(n => to.Nodes.All(t => t.Id != n.Id)))
