@@ -160,7 +160,7 @@ internal static class CheckBench
 
     private static string Node(int number, string lists) =>
         $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\n"
-            + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
+        + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
 
     /// <summary>What works until it is disposed of.</summary>
     private interface IService : IAsyncDisposable;

@@ -23,7 +23,8 @@ public sealed record ChaosOptions(
 
     /// <summary>The command that repeats this run.</summary>
     public string Replay =>
-        string.Create(CultureInfo.InvariantCulture,
+        string.Create(
+            CultureInfo.InvariantCulture,
             $"dotnet run -c Release --project tests/chaos -- --minutes {Time.TotalMinutes:0.##} --hosts "
                 + $"{Hosts} --seed {Seed}"
         )

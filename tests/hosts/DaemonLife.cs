@@ -43,7 +43,7 @@ public sealed class DaemonLife
     /// <summary>Its end in words, with the last lines that it printed: they have the message of a crash.</summary>
     public string Ending =>
         $"the daemon of {Name} ended by itself, with status {UncausedEnd}:\n"
-            + $"{string.Join('\n', Printed.Split('\n').TakeLast(30))}";
+        + $"{string.Join('\n', Printed.Split('\n').TakeLast(30))}";
 
     internal string Printed => _printed();
 

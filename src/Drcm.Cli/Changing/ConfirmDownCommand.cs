@@ -8,7 +8,7 @@ internal static class ConfirmDownCommand
 {
     private const string Explanation =
         "confirm that a node which is down is switched off, so that other nodes may start the resources it may still "
-            + "run (state unknown); or that a host no longer runs the DataReel Cluster Manager. "
+        + "run (state unknown); or that a host no longer runs the DataReel Cluster Manager. "
         + "Check it first: if the host still runs, its resources run twice. Refused while the node is up or reachable";
 
     public static Command Create()

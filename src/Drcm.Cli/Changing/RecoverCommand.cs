@@ -9,7 +9,7 @@ internal static class RecoverCommand
 {
     private const string Explanation =
         "continue with the nodes that are left when a majority of the voters is lost for good. "
-            + "Only after you have seen that the missing hosts are off: "
+        + "Only after you have seen that the missing hosts are off: "
         + "if one still runs, its resources run twice. Keeps log, history and configuration. "
         + "Refused while a majority is reachable";
 

@@ -12,7 +12,7 @@ internal static class ApplyCommand
 {
     private const string Explanation =
         "apply a changed cm.cfg to the whole running cluster. The file is checked on every node, committed in the log, "
-            + "and written to every node "
+        + "and written to every node "
         + "(the former one is kept as cm.cfg.previous). Nodes and voters are added and removed one by one; "
         + "removed resources are stopped first. "
         + "A changed file has no effect before it is applied: the cluster uses the configuration in its log";
@@ -264,7 +264,7 @@ internal static class ApplyCommand
             return;
         var list =
             $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\n"
-                + "The plan does not know that: a start that needs any of it will fail.";
+            + "The plan does not know that: a start that needs any of it will fail.";
         Ask(list, "that the file is to be applied all the same", isSure);
     }
 

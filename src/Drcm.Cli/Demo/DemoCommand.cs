@@ -19,7 +19,7 @@ internal static class DemoCommand
         {
             Description =
                 "take nodes, resources and backups from this cm.cfg, and nothing else: "
-                    + "nothing outside of the demo is touched",
+                + "nothing outside of the demo is touched",
             HelpName = "FILE",
         };
         var fault = new Option<string>("--fault")

@@ -88,7 +88,7 @@ internal sealed record DemoPlan(
 
     private static string Replaced(string file, ImmutableArray<string> leftOut) =>
         $"of {file} the demo takes nodes, resources and backups; scripts, programs, addresses, mounts, crontabs and "
-            + "accounts are stand-ins"
+        + "accounts are stand-ins"
         + (leftOut.IsEmpty ? "" : $"; left out: {string.Join(", ", leftOut)}");
 
     /// <summary>The defaults of an empty file, in the demo's own directory.</summary>

@@ -17,7 +17,7 @@ internal static class SimulateCommand
 {
     private const string Explanation =
         "what would happen if nodes or resources fail, return or stand by, or another cm.cfg is applied. "
-            + "Changes nothing. "
+        + "Changes nothing. "
         + "Several options are played one after the other. Asks the running cluster, unless --config "
         + "or --state is given";
 

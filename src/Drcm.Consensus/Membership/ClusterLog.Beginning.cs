@@ -45,7 +45,7 @@ public sealed partial class ClusterLog
     /// together.</summary>
     private string BeginningDigest =>
         $"{_options.Digest}"
-            + $"/{Convert.ToHexString(SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
+        + $"/{Convert.ToHexString(SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
 
     private async Task MindAsync()
     {

@@ -184,11 +184,7 @@ internal sealed partial class EntryStore
 
     private static void RequireIntact(SegmentScan scan, string path, bool isLast, long? next)
     {
-        Require(
-            scan.Damage is null,
-            path,
-            $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted"
-        );
+        Require(scan.Damage is null, path, $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted");
         Require(
             isLast || !scan.IsTorn,
             path,

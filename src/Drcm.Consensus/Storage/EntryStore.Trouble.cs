@@ -58,7 +58,7 @@ internal sealed partial class EntryStore
     {
         var message =
             $"{_options.Directory}: the disk refuses writes ({cause.Message}); this node takes no part until "
-                + "it can write again";
+            + "it can write again";
         var exception = new StoreUnavailableException(message, cause);
         lock (_sync)
         {

@@ -5,5 +5,5 @@ internal static class Remedies
 {
     public const string CopyFromOthers =
         "stop drcmd, run 'drcm log verify' for details, move the spool directory away, and start drcmd again: "
-            + "the node joins again and copies the log from the others";
+        + "the node joins again and copies the log from the others";
 }

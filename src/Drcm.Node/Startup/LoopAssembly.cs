@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
@@ -19,6 +20,7 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node.Startup;
 
 /// <summary>The node loop, with the monitors that report to it.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The probe belongs to the node loop.")]
 internal sealed class LoopAssembly
 {
     private readonly NodeAssembly _node;

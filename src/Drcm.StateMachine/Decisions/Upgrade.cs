@@ -81,7 +81,7 @@ public static class Upgrade
                 .Concat(CmConfigReader.Missing(configure.File, level))
                 .Select(f =>
                     $"{f.Name} needs a newer drcm on {new NodeBehind(leader, report?.Release)}, which leads: "
-                        + "upgrade drcm there first"
+                    + "upgrade drcm there first"
                 ),
         ];
     }

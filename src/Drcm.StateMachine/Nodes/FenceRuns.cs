@@ -146,7 +146,7 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
             return;
         var reason =
             $"no message from {peer} for {Words.Seconds(silentFor)}, and there is no arbitrator: "
-                + $"fencing it with {agent.Agent} (off)";
+            + $"fencing it with {agent.Agent} (off)";
         Begin(new FenceStep(peer, agent, reason), peerFencedFrom: now);
     }
 

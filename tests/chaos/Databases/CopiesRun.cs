@@ -252,7 +252,7 @@ public sealed class CopiesRun : IAsyncDisposable
         foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
             text +=
                 $"== PostgreSQL on {daemon.Name}\n"
-                    + $"{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
+                + $"{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
         return text;
     }
 
@@ -278,7 +278,7 @@ public sealed class CopiesRun : IAsyncDisposable
 
     private static string Node(int number, string lists) =>
         $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = 10.88.0.{10 + number}\n"
-            + $"{lists}\n";
+        + $"{lists}\n";
 }
 
 /// <param name="Takeovers">Seconds from each power cut to the next acknowledged row.</param>
@@ -296,7 +296,8 @@ public sealed record CopiesReport(
     public string Metrics { get; init; } = "";
 
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture,
+        string.Create(
+            CultureInfo.InvariantCulture,
             $"takeovers after {Of(Takeovers)} s; moves without a row for {Of(Pauses)} s; "
                 + $"{Acknowledged} rows acknowledged, {Lost.Count} of them lost"
         );

@@ -32,7 +32,8 @@ public sealed record DatabaseReport(
     {
         var text = new StringBuilder();
         text.AppendLine(
-            string.Create(CultureInfo.InvariantCulture, 
+            string.Create(
+                CultureInfo.InvariantCulture,
                 $"{Moves.Sum(m => m.Seconds.Count)} moves in {Seconds:0} s, of a database on a disk that takes "
                     + $"{MountSeconds:0} s to mount; {Fenced} hosts fenced, {Confirmed} confirmed by hand"
             )
@@ -40,18 +41,22 @@ public sealed record DatabaseReport(
         text.AppendLine($"{"seconds until the next row", -30}{"moves", 7}{"least", 9}{"median", 9}{"most", 9}");
         foreach (var (kind, seconds) in Moves.Where(m => m.Seconds.Count > 0))
             text.AppendLine(
-                string.Create(CultureInfo.InvariantCulture, 
+                string.Create(
+                    CultureInfo.InvariantCulture,
                     $"{kind, -30}{seconds.Count, 7}{seconds.Min(), 9:0.0}"
                         + $"{seconds.Order().ElementAt(seconds.Count / 2), 9:0.0}{seconds.Max(), 9:0.0}"
                 )
             );
         text.AppendLine(
-            string.Create(CultureInfo.InvariantCulture, 
+            string.Create(
+                CultureInfo.InvariantCulture,
                 $"{Acknowledged} rows acknowledged, {Lost} of them lost; {Unsure} in the table without "
-                    + "an acknowledgement"
+                    + $"an acknowledgement"
             )
         );
-        text.AppendLine(string.Create(CultureInfo.InvariantCulture, $"{Samples} samples, longest gap {LongestGapMs:0.0} ms"));
+        text.AppendLine(
+            string.Create(CultureInfo.InvariantCulture, $"{Samples} samples, longest gap {LongestGapMs:0.0} ms")
+        );
         if (IsGood)
             return text.Append("the database ran on one host at a time, always on its disk").ToString();
         text.AppendLine("what is wrong:");

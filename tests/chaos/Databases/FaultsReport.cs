@@ -42,7 +42,8 @@ internal sealed record FaultsReport(
             : $"missing or changed: {string.Join(", ", Damaged)}";
         foreach (var rows in Lost.GroupBy(r => r.Host))
         {
-            yield return string.Create(CultureInfo.InvariantCulture,
+            yield return string.Create(
+                CultureInfo.InvariantCulture,
                 $"lost: {rows.Count()} rows that {rows.Key} acknowledged from {rows.First().At.TotalSeconds:0.000} to "
                     + $"{rows.Last().At.TotalSeconds:0.000} s"
             );

@@ -14,7 +14,8 @@ internal sealed record FaultStep(int Number, Fault[] Faults, TimeSpan Hold, bool
         : Fault.Words(Faults[0].Kind);
 
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture,
+        string.Create(
+            CultureInfo.InvariantCulture,
             $"{string.Join(" and ", (object[])Faults)}, for {Hold.TotalMilliseconds:0} "
                 + $"ms{(HasMajority ? "" : ", no majority")}"
         );

@@ -43,11 +43,20 @@ public sealed record ChaosReport(
     {
         var text = new StringBuilder();
         text.AppendLine(
-            string.Create(CultureInfo.InvariantCulture, $"{FaultCount} faults in {Seconds:0} s on {Hosts} hosts, seed {Seed}, D = {DeadAfterMs} ms")
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{FaultCount} faults in {Seconds:0} s on {Hosts} hosts, seed {Seed}, D = {DeadAfterMs} ms"
+            )
         );
-        text.AppendLine(string.Create(CultureInfo.InvariantCulture, $"  {string.Join(", ", Faults.Select(f => $"{f.Key} {f.Value}"))}"));
         text.AppendLine(
-            string.Create(CultureInfo.InvariantCulture, 
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"  {string.Join(", ", Faults.Select(f => $"{f.Key} {f.Value}"))}"
+            )
+        );
+        text.AppendLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
                 $"{Samples} samples{(IsRealTime ? ", real-time priority" : "")}; longest gap {LongestGapMs:0.0} ms, "
                     + $"{LateSamples} of them late"
             )
@@ -56,7 +65,8 @@ public sealed record ChaosReport(
         text.AppendLine($"{"on two hosts at once", -40}{"longest, ms", 12}{"samples", 10}{"moves", 8}");
         foreach (var o in Overlaps.Where(o => o.MustBeZero || o.Samples > 0))
             text.AppendLine(
-                string.Create(CultureInfo.InvariantCulture, 
+                string.Create(
+                    CultureInfo.InvariantCulture,
                     $"{o.What, -40}{o.LongestMs, 12:0.0}{o.Samples, 10}{o.Moves, 8}{(o.MustBeZero ? "" : "   may be")}"
                 )
             );
@@ -67,13 +77,19 @@ public sealed record ChaosReport(
         );
         foreach (var o in Ownerless)
             text.AppendLine(
-                string.Create(CultureInfo.InvariantCulture, 
+                string.Create(
+                    CultureInfo.InvariantCulture,
                     $"{o.Kind, -30}{o.Steps, 7}{o.BudgetMs, 9:0}{o.AddressMs, 9:0}{o.ClientMs, 9:0}{o.CustomMs, 12:0}"
                         + $"{o.CrontabMs, 9:0}{o.ExclusiveMs, 11:0}{o.ServiceMs, 9:0}"
                 )
             );
         text.AppendLine();
-        text.AppendLine(string.Create(CultureInfo.InvariantCulture, $"events: {Events} reported by any node, {EventsLost} lost or different somewhere"));
+        text.AppendLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"events: {Events} reported by any node, {EventsLost} lost or different somewhere"
+            )
+        );
         if (IsGood)
             return text.Append("nobody owned twice, nothing was lost, nothing was left").ToString();
         text.AppendLine().AppendLine("what is wrong:");

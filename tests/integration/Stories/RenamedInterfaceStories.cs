@@ -84,5 +84,5 @@ public sealed class RenamedInterfaceStories
 
     private static string Node(int number, string lists) =>
         $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\n"
-            + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
+        + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
 }

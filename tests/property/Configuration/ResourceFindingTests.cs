@@ -165,7 +165,7 @@ public sealed class ResourceFindingTests
     {
         const string row =
             "service:web, exclusive=yes, start_timeout=1.5, stop_timeout=2, monitor_timeout=0.25, "
-                + "migration_threshold=7, failback=delay=30, probe=script";
+            + "migration_threshold=7, failback=delay=30, probe=script";
 
         var web = Sample.Good(Sample.Text(options: row)).Resources.Single(r => r.Id.ToString() == "service:web");
 

@@ -196,6 +196,8 @@ public sealed class UseRuleTests
 
     private static string Backup(string list) =>
         $"{list.Split(" = ")[0].Replace("node_", "node_backup_", StringComparison.Ordinal)} = "
-            + string.Join(", ",
-                list.Split(" = ")[1].Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(v => $"a:{v}"));
+        + string.Join(
+            ", ",
+            list.Split(" = ")[1].Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(v => $"a:{v}")
+        );
 }

@@ -44,7 +44,7 @@ public sealed class StopOrderProperties
         var options = with.Select(
             (used, i) =>
                 $"service:s{i}, stop_timeout={site.Next(1, 5) * 10}, with="
-                    + string.Join(' ', used.Select(u => $"service:s{u}").Append($"filesystem:disk{site.Next(2)}"))
+                + string.Join(' ', used.Select(u => $"service:s{u}").Append($"filesystem:disk{site.Next(2)}"))
         );
         return $"""
             [CM_FILESYSTEMS]

@@ -60,9 +60,11 @@ internal static class RandomDefinition
                     .Select(
                         (s, n) =>
                             $"[CM_NODE]\n{s}"
-                                + (n == 0
+                            + (
+                                n == 0
                                     ? $"node_groups = {string.Join(',', names)}\n"
-                                    : $"node_backup_groups = {backups}\n")
+                                    : $"node_backup_groups = {backups}\n"
+                            )
                     )
             );
     }

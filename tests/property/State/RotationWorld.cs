@@ -74,7 +74,7 @@ internal sealed class RotationWorld
                 if (!receiver.Accepts.Contains(sender.Sends))
                     Violation ??=
                         $"at step {State.KeyRotation?.Step}: {to} accepts {string.Join(" ", receiver.Accepts)}, "
-                            + $"{from} sends {sender.Sends}";
+                        + $"{from} sends {sender.Sends}";
             }
         }
     }

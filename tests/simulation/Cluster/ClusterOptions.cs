@@ -75,8 +75,8 @@ internal sealed record ClusterOptions
     /// <summary>Further options for the command that repeats one seed.</summary>
     public string Again =>
         $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
-            + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
-            + $"{(Nodes is { } n ? $" --nodes {n}" : "")}"
-            + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
-            + $"{(Break is null ? "" : $" --break {Break}")}";
+        + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
+        + $"{(Nodes is { } n ? $" --nodes {n}" : "")}"
+        + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
+        + $"{(Break is null ? "" : $" --break {Break}")}";
 }

@@ -35,8 +35,9 @@ internal static class DecisionDigests
         var run = new ClusterRun(options.StoryOf(seed), options.Rules with { Decisions = hashed }).Run(
             options.MustSettle
         );
-        return ($"seed {seed}: {count} decisions, {Convert.ToHexStringLower(hash.GetHashAndReset())} "
-            + $"{run.Violation}").TrimEnd();
+        return (
+            $"seed {seed}: {count} decisions, {Convert.ToHexStringLower(hash.GetHashAndReset())} " + $"{run.Violation}"
+        ).TrimEnd();
     }
 
     private static byte[] BytesOf(Decision decision) =>

@@ -16,7 +16,7 @@ internal sealed record FaultStep(TimeSpan After, string Verb, NodeId Node, IRead
 
     public override string ToString() =>
         $"+{After.TotalMilliseconds:0} {Verb} {Node} {(Others.Count == 0 ? NoOthers : string.Join(',', Others))} "
-            + $"{Number}";
+        + $"{Number}";
 
     /// <exception cref="FormatException">The line is invalid; the message contains it.</exception>
     public static FaultStep Parse(string line)

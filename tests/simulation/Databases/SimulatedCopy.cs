@@ -179,10 +179,11 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
                 Server.BeginPromotion();
                 _used = order.Entry;
                 break;
-            case SwitchOver order when Role == ReplicaRole.Primary && Server.ConfirmedBy(order.To) >= Wal.Length:
+            case DemoteForSwitchover order
+                when Role == ReplicaRole.Primary && Server.ConfirmedBy(order.To) >= Wal.Length:
                 Stop();
                 break;
-            case SwitchOver:
+            case DemoteForSwitchover:
                 break;
             case Serve order when Role == ReplicaRole.Promoting:
                 BecomePrimary(order.List);

@@ -25,7 +25,7 @@ internal sealed record AppendOperation(long Start, long End, long Value, long Ex
 
     public override string ToString() =>
         $"append {Value} (version {(Expected == LogVersion.Any ? "any" : Expected)}; {Status} {Index}; "
-            + $"{Start} to {(End == Never ? "?" : End)})";
+        + $"{Start} to {(End == Never ? "?" : End)})";
 }
 
 /// <param name="Seen">The whole list, as the member had it.</param>

@@ -111,5 +111,5 @@ internal static class AuthCommand
 
     private static string Text(AuthReport report) =>
         $"path         {report.Path}\nmode         {report.Mode}\nbytes        {report.Bytes}\n"
-            + $"fingerprint  {report.Fingerprint}";
+        + $"fingerprint  {report.Fingerprint}";
 }

@@ -154,7 +154,7 @@ internal static class ImportCommand
         {
             Description =
                 "the promoters, such as /etc/drbd-reactor.d/*.toml; on another host also the output "
-                    + "of drbdadm dump-xml",
+                + "of drbdadm dump-xml",
             Arity = ArgumentArity.OneOrMore,
         };
         return new Command(
@@ -193,7 +193,7 @@ internal static class ImportCommand
         var files = new Argument<string[]>("FILE") { Description = description, Arity = ArgumentArity.OneOrMore };
         var what =
             $"from the files of {manager.Name}: the nodes of a PostgreSQL with its replicas, and the steps "
-                + "that keep their data";
+            + "that keep their data";
         return new Command(name, what) { files }.Importing(
             (parsed, hosts) =>
             {

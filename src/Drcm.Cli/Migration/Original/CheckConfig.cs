@@ -71,7 +71,7 @@ internal static class CheckConfig
     {
         var stamp =
             $"{ServerTexts.Time(DateTimeOffset.Now)} "
-                + $"{file.Server.GetValueOrDefault("service_name", ServerProgram.Name)}: ";
+            + $"{file.Server.GetValueOrDefault("service_name", ServerProgram.Name)}: ";
         return string.Concat(lines.Select(l => $"{stamp}{l}\n"));
     }
 

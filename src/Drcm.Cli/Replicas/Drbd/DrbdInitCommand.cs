@@ -11,7 +11,7 @@ internal static class DrbdInitCommand
 
     private const string Explanation =
         "make a new DRBD resource of two empty disks: writes its file on both hosts, and begins to synchronise them. "
-            + "Existing resources need no init";
+        + "Existing resources need no init";
 
     public static Command Create()
     {
@@ -20,7 +20,7 @@ internal static class DrbdInitCommand
         {
             Description =
                 "the empty disk, partition or logical volume; if the hosts have different names for it, "
-                    + "both with a comma",
+                + "both with a comma",
             HelpName = "PATH",
         };
         var nodes = new Option<string>("--nodes")

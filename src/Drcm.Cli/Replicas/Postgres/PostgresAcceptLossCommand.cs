@@ -10,7 +10,7 @@ internal static class PostgresAcceptLossCommand
 
     private const string Explanation =
         "let a replica take over although only the last primary has the newest rows, because that host is lost for "
-            + "good and switched off. "
+        + "good and switched off. "
         + "The rows that the replica lacks are lost, and all other nodes copy its data";
 
     public static Command Create()

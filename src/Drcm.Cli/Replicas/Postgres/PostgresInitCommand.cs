@@ -13,7 +13,7 @@ internal static class PostgresInitCommand
 
     private const string Explanation =
         "begin a database with the PostgreSQL of this node. Run it on the node that has the data: "
-            + "PostgreSQL restarts there once, "
+        + "PostgreSQL restarts there once, "
         + "and the other nodes copy the data by themselves";
 
     public static Command Create()

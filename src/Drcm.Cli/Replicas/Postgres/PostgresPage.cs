@@ -81,7 +81,7 @@ internal static class PostgresPage
 
     private static string SyncSettings(DatabaseLine line) =>
         $"sync = {(line.Sync == SyncMode.Always ? "always" : "available")}"
-            + $"{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
+        + $"{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
 
     private static TableModel Copies(DatabaseLine line) =>
         new(

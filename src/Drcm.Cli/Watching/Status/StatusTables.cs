@@ -102,8 +102,8 @@ internal static class StatusTables
                 node.Paths.Where(path => !path.IsAlive)
                     .Select(path =>
                         $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over "
-                            + $"it{SilentFor(path)}"
-                            + $"; {node.Name} is reachable over another path"
+                        + $"it{SilentFor(path)}"
+                        + $"; {node.Name} is reachable over another path"
                     )
             );
 

@@ -137,7 +137,7 @@ internal sealed class AuditCheck(string path)
 
         string Except(string from, string other) =>
             $"select * from (select * from {from}.{table} where {live} except select * from {other}.{table} where "
-                + $"{live}) limit {FindingsMax + 1}";
+            + $"{live}) limit {FindingsMax + 1}";
     }
 
     private void Find(string finding)

@@ -24,7 +24,7 @@ internal sealed record OwnershipRow(
 {
     public const string Columns =
         "select slot, token, owner, kind, cause, why, from_ms, started_ms, until_idx, until_ms, "
-            + "until_cause from ownership";
+        + "until_cause from ownership";
 
     /// <summary>The home node taking a slot because its owner is lost is a takeover. The history still stores this as
     /// <c>failback</c>, the word of its first release.</summary>

@@ -87,7 +87,10 @@ internal sealed record AuditSummary(
                     );
             return line is null
                 ? null
-                : line with { OwnerChanges = members.Max(s => OwnerChanges(history, question, span, s)) };
+                : line with
+                {
+                    OwnerChanges = members.Max(s => OwnerChanges(history, question, span, s)),
+                };
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed unsafe class HeldStart : IDisposable
     /// (proc(5), oom_score_adj).</summary>
     private const string Text =
         "read -r go <&3 || exit 125; exec 3<&-; unset go PWD OLDPWD SHLVL; { echo 0 >/proc/self/oom_score_adj; "
-            + "} 2>/dev/null; exec \"$0\" \"$@\"";
+        + "} 2>/dev/null; exec \"$0\" \"$@\"";
 
     private readonly Descriptor _ours;
 

@@ -10,7 +10,7 @@ internal static class LoginState
     /// <summary>Variables that bash sets itself, or that apply only to one shell.</summary>
     private const string Own =
         "BASH | BASHOPTS | BASHPID | BASH_ALIASES | BASH_ARG* | BASH_CMDS | BASH_COMMAND | BASH_EXECUTION_STRING | "
-            + "BASH_LINENO | BASH_LOADABLES_PATH | BASH_SOURCE | BASH_SUBSHELL | BASH_VERS* | "
+        + "BASH_LINENO | BASH_LOADABLES_PATH | BASH_SOURCE | BASH_SUBSHELL | BASH_VERS* | "
         + "_ | DIRSTACK | DRCM_* | EPOCH* | EUID | FUNCNAME | GROUPS | HISTCMD | LINENO | OLDPWD | PIPESTATUS | PPID | "
         + "PWD | RANDOM | REPLY | SECONDS | SHELLOPTS | SHLVL | SRANDOM | UID";
 

@@ -41,7 +41,10 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
         if (action == ScriptAction.Stop)
             await AwaitServerStopAsync(replica, cancellationToken);
         // Without a grace period, a start right after a repair would count the old problem as a new failure.
-        var (began, grace) = (replica.Time.GetTimestamp(), replica.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero);
+        var (began, grace) = (
+            replica.Time.GetTimestamp(),
+            replica.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero
+        );
         while (replica is { HasRole: true, IsPrimary: false })
         {
             if (replica.Problem is { } problem && replica.Time.GetElapsedTime(began) >= grace)

@@ -46,7 +46,10 @@ internal sealed class PushResults
         var text = result.Outcome == PushOutcome.Complete ? result.Warning : result.Detail;
         if (result.Outcome == PushOutcome.Complete)
             _completeAt[key] = result.EndedAt;
-        var isNews = options.IsHandover || !_reported.TryGetValue(key, out var reported) || reported != (result.Token, epoch, text);
+        var isNews =
+            options.IsHandover
+            || !_reported.TryGetValue(key, out var reported)
+            || reported != (result.Token, epoch, text);
         _reported[key] = (result.Token, epoch, text);
         return isNews;
     }

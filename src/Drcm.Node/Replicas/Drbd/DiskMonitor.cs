@@ -41,7 +41,8 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Returns the current cluster state.</summary>
     public Func<ClusterState> State { get; set; } = () => ClusterState.Empty;
 
-    /// <summary>Whether this node is the leader. Any other leader receives the owner's reports directly.</summary>
+    /// <summary>Whether this node is the leader. Only then can one broken link cut the owner off from both its DRBD
+    /// peer and the log.</summary>
     public Func<bool> IsLeading { get; set; } = () => false;
 
     /// <summary>Sends a report to the leader. If it does not arrive, the next check repeats it.</summary>
@@ -107,7 +108,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 continue;
             if (!slot.Lists(definition, self))
                 continue;
-            // The log first, then DRBD: what DRBD says must be newer than the entry that it ends.
+            // The log first, then DRBD: only a reading from after an entry "outdated" may call that copy current.
             var state = State();
             var watch = WatchOf(disk);
             var news = watch.See(
@@ -132,7 +133,11 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
             reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere == true });
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
-        if (!_published.Unfit.IsDefault && all.Reports.SequenceEqual(_published.Reports) && all.Unfit.SequenceEqual(_published.Unfit))
+        if (
+            !_published.Unfit.IsDefault
+            && all.Reports.SequenceEqual(_published.Reports)
+            && all.Unfit.SequenceEqual(_published.Unfit)
+        )
             return;
         _published = all;
         Changed?.Invoke(all.Reports, all.Unfit);
@@ -181,14 +186,14 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     {
         var own = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
         var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
-        var isNew = state.Level >= FeatureLevel.Fourth;
+        var reportsFencing = state.Level >= FeatureLevel.Fourth;
         var known = _guards.GetValueOrDefault(disk);
-        var isOld = isNew && (known.IsThere is null || _periodicPolls % PollsPerGuardCheck == 0);
+        var isStale = reportsFencing && (known.IsThere is null || _periodicPolls % PollsPerGuardCheck == 0);
         var isMissing = own is not null && !isLogged;
-        if (!(isNew && known.Token != own?.Token) && !(isDue && (isOld || isMissing)))
+        if (!(reportsFencing && known.Token != own?.Token) && !(isDue && (isStale || isMissing)))
             return;
         var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
-        if (isNew)
+        if (reportsFencing)
             _guards[disk] = (isGuarded, own?.Token);
         if (own is null || isGuarded != !isLogged)
             return;

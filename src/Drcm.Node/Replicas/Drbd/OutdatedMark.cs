@@ -16,7 +16,7 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
     /// <summary>A line for the operator, with the commands that lift the mark.</summary>
     public static string Stays(string disk, string node, string why) =>
         $"DRBD still calls that copy Outdated ({why}); on {node}: drbdadm primary --force {disk}; "
-            + $"drbdadm secondary {disk}";
+        + $"drbdadm secondary {disk}";
 
     /// <summary>Forces a promotion, and demotes again. Cannot be cancelled, because the host would stay
     /// primary.</summary>

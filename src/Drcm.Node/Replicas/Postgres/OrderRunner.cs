@@ -68,7 +68,10 @@ internal sealed class OrderRunner
         await new ForeignServer(_context, _own.Server, _hold).EndAsync(order, cancellationToken);
         // Without new sessions, no list of synchronous replicas is proven and no switchover is made. The stop leads to
         // a takeover.
-        if (order is Serve or SwitchOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken))
+        if (
+            order is Serve or DemoteForSwitchover
+            && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken)
+        )
             throw new DatabaseException("PostgreSQL does not run");
         if (order is Follow && !_hold.IsOn)
             await _upkeep.Shared.BeginAsync(cancellationToken);
@@ -81,7 +84,7 @@ internal sealed class OrderRunner
                 DetachReplica detach => _replica.DetachForTakeoverAsync(detach, cancellationToken),
                 Promote promote => _primary.PromoteAsync(promote),
                 Serve serve => _primary.ServeAsync(serve, cancellationToken),
-                SwitchOver switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
+                DemoteForSwitchover switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
                 StayStopped => StayStoppedAsync(cancellationToken),
                 StopReplica => LeaveAsync(cancellationToken),
                 _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),

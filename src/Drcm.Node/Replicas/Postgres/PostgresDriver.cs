@@ -113,7 +113,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             .. ReplicaProblem.IfAny(
                 ProblemCode.Archive,
                 ProblemEffects.BackupsAtRisk,
-                _order is Serve or SwitchOver ? _upkeep.Archive.Problem : null
+                _order is Serve or DemoteForSwitchover ? _upkeep.Archive.Problem : null
             ),
             .. DifferencesFromPrimary(isFollowing: _order is Follow),
             .. ReplicaProblem.IfAny(

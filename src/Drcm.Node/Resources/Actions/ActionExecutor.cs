@@ -262,12 +262,7 @@ internal sealed partial class ActionExecutor(
     {
         if (!request.Resource.Id.Kind.CanBeSeen())
         {
-            var answer = await QueuedProbe.AskAsync(
-                request.Resource,
-                Context(request),
-                StatusLimit,
-                cancellationToken
-            );
+            var answer = await QueuedProbe.AskAsync(request.Resource, Context(request), StatusLimit, cancellationToken);
             if (answer.State != ProbeState.Active)
                 return new ActionResult(request.Id, ActionOutcome.Failed, "")
                 {

@@ -365,7 +365,7 @@ internal sealed class FloatingAddresses : IDisposable
 
     private static string OwnOfHost(IpAddressDefinition row, InterfaceAddress own) =>
         $"this host has {own.Address} as its own on {own.Interface}, where drcm leaves it; remove it from there, "
-            + $"or give {row.Id} another address";
+        + $"or give {row.Id} another address";
 
     private void RoutesLost(IPAddress address, string routes)
     {

@@ -37,7 +37,7 @@ internal static class CatchUpCall
             {
                 Problem =
                     $"unknown user {user} in line {job.Line} of {crontab.TemplateFile}; "
-                        + "create the account on this node",
+                    + "create the account on this node",
             };
         try
         {
@@ -63,7 +63,7 @@ internal static class CatchUpCall
             {
                 Problem =
                     $"line {job.Line} of {crontab.TemplateFile} is not UTF-8; "
-                        + "write it so, or put the command into a script",
+                    + "write it so, or put the command into a script",
             };
         }
     }

@@ -93,7 +93,7 @@ internal sealed partial class AlertDispatcher(
             [
                 .. results.Select(r =>
                     $"{r.Row.Label}: {(r.Result.IsSent ? r.Result.IsWhole ? "sent" : "sent in part" : "NOT sent")}: "
-                        + $"{r.Result.Detail}"
+                    + $"{r.Result.Detail}"
                 ),
             ]
         );

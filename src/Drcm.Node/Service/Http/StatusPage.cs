@@ -6,7 +6,7 @@ internal static class StatusPage
     /// <summary>No outside resources, and no framing by other pages. Values are set as text, never as markup.</summary>
     public const string Policy =
         "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src 'self'; img-src data:; "
-            + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     public static string Html { get; } = Read();
 

@@ -109,20 +109,20 @@ internal sealed record DatabaseInspection(
         Postmaster server,
         string?[] facts
     ) =>
-            new(
-                self,
-                row.Cluster,
-                files.Version,
-                server.Port,
-                long.Parse(facts[1]!, CultureInfo.InvariantCulture),
-                facts[3]!,
-                [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
-            )
-            {
-                Minimums = [.. facts[6]!.Split(',')],
-                Locales = [.. facts[7]!.Split(',')],
-                Access = HostDifferences.NeededAccess(files),
-            };
+        new(
+            self,
+            row.Cluster,
+            files.Version,
+            server.Port,
+            long.Parse(facts[1]!, CultureInfo.InvariantCulture),
+            facts[3]!,
+            [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
+        )
+        {
+            Minimums = [.. facts[6]!.Split(',')],
+            Locales = [.. facts[7]!.Split(',')],
+            Access = HostDifferences.NeededAccess(files),
+        };
 
     /// <summary>Files with which the data would not become a primary again after their start as a replica.</summary>
     private static IEnumerable<string> LeftOvers(DatabaseFiles files, int timeline)

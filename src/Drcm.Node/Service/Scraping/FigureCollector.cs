@@ -37,7 +37,8 @@ internal sealed class FigureCollector(
         {
             if (MonotonicClock.Now.Ticks - Interlocked.Read(ref _takenAt) <= FreshFor.Ticks)
                 return _newest;
-// A scrape has asked before; an exporter that pushes has a thread of its own, which may wait, and for a bounded time.
+            // A scrape has asked before; an exporter that pushes has a thread of its own, which may wait, and for a
+            // bounded time.
 #pragma warning disable VSTHRD002
             Task.Run(() => RefreshAsync(CancellationToken.None)).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002

@@ -79,7 +79,7 @@ internal static class HistoryExcerpt
         // The history of an earlier release lacks the newer tables.
         const string tables =
             "select name from main.sqlite_master where type = 'table' and name in (select name from "
-                + "kept.sqlite_master)";
+            + "kept.sqlite_master)";
         foreach (var table in Texts(sql, tables))
         {
             var columns = Texts(sql, $"select name from pragma_table_info('{table}', 'main')");

@@ -76,7 +76,7 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
                 .. Unbounded(summary)
                     .Select(r =>
                         $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it "
-                            + "was stopped there"
+                        + "was stopped there"
                     ),
                 .. summary.WithoutBackup.Select(s => $"the loss of {s.Home}, for {s.Resource}: no node backs it up"),
             ],
@@ -122,7 +122,7 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
                 .. Unbounded(summary)
                     .Select(r =>
                         $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it "
-                            + "was stopped there"
+                        + "was stopped there"
                     ),
                 .. summary.WithoutBackup.Select(s => $"the loss of {s.Home}, for {s.Resource}: no node backs it up"),
             ],

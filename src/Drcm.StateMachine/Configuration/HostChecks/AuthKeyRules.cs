@@ -44,7 +44,7 @@ public static class AuthKeyRules
     /// <summary>Recommends a copy, because a node with a key of its own would be shut out of the cluster.</summary>
     public const string MissingRemedy =
         "copy it from another node: scp -rp NODE:/etc/drcm/.auth /etc/drcm/; for the first node of a new cluster, "
-            + "drcm auth init creates one";
+        + "drcm auth init creates one";
 
     /// <summary>The new key of a rotation: accepted, but not sent yet.</summary>
     public static string NextPathOf(string configPath) => $"{KeyPathOf(configPath)}.next";

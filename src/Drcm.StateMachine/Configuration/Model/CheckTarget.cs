@@ -41,7 +41,7 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
     /// <summary>The forms, for people.</summary>
     public const string Forms =
         "service NAME, process NAME, tcp HOST:PORT, http URL, file PATH, interface DEVICE, standby DATABASE SECONDS, "
-            + "ocf:CLASS:AGENT, "
+        + "ocf:CLASS:AGENT, "
         + "or an absolute path with arguments";
 
     private static readonly ImmutableArray<(string Word, CheckKind Kind)> Words =

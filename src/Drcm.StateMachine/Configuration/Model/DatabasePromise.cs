@@ -51,7 +51,7 @@ internal static class DatabasePromise
 
     private static string OfMany(DatabaseDefinition database) =>
         $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on "
-            + $"{database.SyncCopies + 1} hosts; "
+        + $"{database.SyncCopies + 1} hosts; "
         + $"while fewer than {database.SyncCopies} replicas are up, "
         + $"commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
 

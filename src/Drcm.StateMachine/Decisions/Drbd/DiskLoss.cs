@@ -76,9 +76,11 @@ public static class DiskLoss
             plan.Refuse(
                 RefusalCode.Unchanged,
                 $"the copy of {disk} on {node} is not outdated"
-                    + (fault is null
-                        ? $": nothing is lost if {node} takes over"
-                        : $", but {node} cannot use it: {fault}")
+                    + (
+                        fault is null
+                            ? $": nothing is lost if {node} takes over"
+                            : $", but {node} cannot use it: {fault}"
+                    )
             );
         else if (newest.ToArray() is [var other, ..])
             plan.Refuse(
@@ -91,7 +93,10 @@ public static class DiskLoss
             ClusterEvent accepted = known.Outdated.TryGetValue(node, out var at)
                 ? new DiskCurrent(disk, node, at)
                 : new NodeFit(node, DiskSource.NameOf(disk));
-            plan.EmitAndAnswer(accepted, $"{node} may take over with its copy of {disk}: {ReplicatedDisks.LossAccepted}");
+            plan.EmitAndAnswer(
+                accepted,
+                $"{node} may take over with its copy of {disk}: {ReplicatedDisks.LossAccepted}"
+            );
             if (fault is not null && !isMarked)
                 plan.Note($"{node} cannot use that copy yet: {fault}");
         }

@@ -26,7 +26,10 @@ internal static class MaintenanceCommands
     public static void Leave(Plan plan)
     {
         if (plan.State.InMaintenance)
-            plan.EmitAndAnswer(new MaintenanceLeft(), "an operator ended maintenance: drcm manages the resources again");
+            plan.EmitAndAnswer(
+                new MaintenanceLeft(),
+                "an operator ended maintenance: drcm manages the resources again"
+            );
         else if (plan.State.Maintained.IsEmpty)
             plan.Refuse(RefusalCode.Unchanged, "the cluster is not in maintenance");
         else
@@ -50,7 +53,10 @@ internal static class MaintenanceCommands
             if (command.IsOn && Maintenance.WhyUnknown(plan.State, name) is { } unknown)
                 plan.Refuse(RefusalCode.NotFound, unknown);
             else if (command.IsOn)
-                plan.EmitAndAnswer(new PartMaintenanceEntered(name) { Until = until }, Beginning(plan.State, name, until));
+                plan.EmitAndAnswer(
+                    new PartMaintenanceEntered(name) { Until = until },
+                    Beginning(plan.State, name, until)
+                );
             else if (WhyNotEnd(plan.State, name) is { } why)
                 plan.Refuse(RefusalCode.Maintenance, why);
             else

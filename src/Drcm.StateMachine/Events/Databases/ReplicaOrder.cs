@@ -44,7 +44,7 @@ public sealed record Serve(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
 /// <summary>The primary's part of a switchover. As soon as the target has nearly all WAL: end all sessions, wait until
 /// the target has flushed the rest, and stop at once. If that times out, stay primary.</summary>
 /// <param name="To">Name of the target's copy.</param>
-public sealed record SwitchOver(LogIndex Entry, string To) : ReplicaOrder(Entry);
+public sealed record DemoteForSwitchover(LogIndex Entry, string To) : ReplicaOrder(Entry);
 
 /// <summary>Shut PostgreSQL down cleanly, and keep it stopped. The copy keeps its name and its settings.</summary>
 public sealed record StayStopped(LogIndex Entry) : ReplicaOrder(Entry);

@@ -29,7 +29,7 @@ public static class PredictedReplica
         var order = ReplicaOrders.Of(database, node, own);
         if (order is Promote)
             return After(own with { Used = order.Entry, Role = ReplicaRole.Primary }, database, node);
-        if (order is SwitchOver)
+        if (order is DemoteForSwitchover)
             return After(own with { Role = ReplicaRole.Standby }, database, node);
         own = own with
         {

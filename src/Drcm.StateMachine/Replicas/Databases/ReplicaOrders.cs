@@ -38,7 +38,7 @@ public static class ReplicaOrders
         if (own.Role is not (ReplicaRole.Primary or ReplicaRole.Promoting))
             return new DetachReplica(last.At);
         return database.Move is { } move
-            ? new SwitchOver(move.At, move.Copy)
+            ? new DemoteForSwitchover(move.At, move.Copy)
             : new Serve(database.ListAt, database.List);
     }
 }

@@ -28,11 +28,11 @@ public static class RsyncWords
     /// <summary>The command on the receiving node; its arguments follow.</summary>
     private const string Receive =
         "sh -c 'flock --nonblock --conflict-exit-code 75 \"$0\" rsync \"$@\"; status=$?; [ $status != 75 ] || echo "
-            + $"\"{Busy}\" >&2; exit $status'";
+        + $"\"{Busy}\" >&2; exit $status'";
 
     private const string Ssh =
         "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o "
-            + "ServerAliveCountMax=3";
+        + "ServerAliveCountMax=3";
 
     /// <summary>A shell script that pipes a list of file names into a command on the other node. Its arguments are ssh,
     /// the host, the command there, and the rsync that lists names. The command gets them as bytes: rsync prints an

@@ -267,7 +267,7 @@ public sealed class ImportTests : IDisposable
 
         static string Row(ImportedResource resource) =>
             $"{resource.Name} {string.Join(' ', resource.Values)} "
-                + $"{string.Join(' ', resource.Options.Where(o => !o.Contains("with=")))}";
+            + $"{string.Join(' ', resource.Options.Where(o => !o.Contains("with=")))}";
     }
 
     /// <summary>pcs cuts <c>pcmk_host_map</c> at the width of the terminal: another number would fence another

@@ -69,7 +69,7 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
         {
             text +=
                 $"[CM_NODE]\nnodename = {node}\nhostname = {node}\nkeep_alive_ip = 192.0.2.{place + 1}\n"
-                    + $"node_applications = {string.Join(", ", Homes(place))}\n"
+                + $"node_applications = {string.Join(", ", Homes(place))}\n"
                 + $"node_backup_applications = {string.Join(", ", Backups(place))}\n";
         }
         Commit(

@@ -267,7 +267,7 @@ public sealed class FenceAgentsTests : IDisposable
         );
         actions ??=
             "<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action "
-                + "name='status'/><action name='monitor'/>";
+            + "name='status'/><action name='monitor'/>";
         File.WriteAllText(
             agent + ".xml",
             "<?xml version=\"1.0\" ?>\n<resource-agent name=\"fence_test\" shortdesc=\"Of a test\" >\n<parameters/>\n"

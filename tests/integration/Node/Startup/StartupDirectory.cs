@@ -51,7 +51,7 @@ internal sealed class StartupDirectory : IDisposable
 
     public string Node(int place, char letter, int? addressOf = null) =>
         $"[CM_NODE]\nnodename = node-{letter}\nhostname = host-{letter}\n"
-            + $"keep_alive_ip = {Address(addressOf ?? place)}\n";
+        + $"keep_alive_ip = {Address(addressOf ?? place)}\n";
 
     public string Address(int place = 0) => $"127.77.{_number}.{place + 1}";
 

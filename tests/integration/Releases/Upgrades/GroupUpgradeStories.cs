@@ -36,7 +36,7 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
             ];
             var nodes = All.Zip(own, (n, lines) =>
                 $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = {_cluster.Address(n)}\n"
-                    + $"services_check = 1\nfilesystems_check = 1\n{lines}"
+                + $"services_check = 1\nfilesystems_check = 1\n{lines}"
             );
             return $"""
                 [CM_SERVER]

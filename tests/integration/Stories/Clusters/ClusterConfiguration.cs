@@ -15,8 +15,7 @@ internal static class ClusterConfiguration
     private const string Worker = $"-u {OtherUser} -f ^worker1";
 
     private const string StartWorker =
-        "(exec -a worker1 sleep infinity) >/dev/null 2>&1 & "
-        + $"until pgrep {Worker} >/dev/null; do sleep 0.01; done";
+        "(exec -a worker1 sleep infinity) >/dev/null 2>&1 & " + $"until pgrep {Worker} >/dev/null; do sleep 0.01; done";
 
     private static readonly string[] OnlyOnNode1 = ["service:web1", "application:worker1", "filesystem:data1"];
 

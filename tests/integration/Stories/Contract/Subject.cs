@@ -24,7 +24,7 @@ internal sealed record Subject(
     /// <summary>Runs a program of PostgreSQL, whose name follows without a blank.</summary>
     public static string Postgres { get; } =
         $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups "
-            + $"{PostgresProgram.Directory}/";
+        + $"{PostgresProgram.Directory}/";
 
     /// <summary>Runs the SQL that follows, on the server of the host.</summary>
     public static string Psql { get; } = $"{Postgres}psql -h /var/copied -XAtqc";

@@ -313,7 +313,7 @@ public sealed class SiteStories : IDisposable
         var nodes = new[] { checks + first, checks + second, "witness = 1\n" }.Select(
             (lines, i) =>
                 $"[CM_NODE]\nnodename = n{i + 1}\nhostname = n{i + 1}\nkeep_alive_ip = {_cluster.Address(i + 1)}\n"
-                    + $"{lines}"
+                + $"{lines}"
         );
         return $"[CM_SERVER]\nudpport = {port}\ntcpport = {port}\nhttp_port = 0\n"
             + $"{_cluster.Timing.Lines}\ninitdead = 20\n{rows}{string.Concat(nodes)}";

@@ -214,7 +214,7 @@ internal sealed class ShopCluster : IAsyncDisposable
                 .Range(1, ClusterConfiguration.Nodes)
                 .Select(n =>
                     $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n"
-                        + $"{(n == 1 ? home : backup)}\n"
+                    + $"{(n == 1 ? home : backup)}\n"
                 )
         );
 }

@@ -86,7 +86,7 @@ public sealed class CrontabGuardTests
     {
         const string head =
             "# a comment % with 'quotes'\n\nMAILTO=ops@example.com\nSHELL = \"/bin/bash\"\n  CRON_TZ='Europe/Berlin'\n"
-                + "PATH=/bin:/usr/bin\n\"ODD NAME\"=x\n";
+            + "PATH=/bin:/usr/bin\n\"ODD NAME\"=x\n";
 
         var (text, faults) = CrontabGuard.Wrap(
             head + "5 * * * * www /opt/it's % in\n#last\n",

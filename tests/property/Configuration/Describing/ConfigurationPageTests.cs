@@ -120,7 +120,7 @@ public sealed partial class ConfigurationPageTests
 
     private static string Row(KindLayout kind) =>
         $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, "
-            + $"`{kind.BackupKey}` |";
+        + $"`{kind.BackupKey}` |";
 
     /// <summary>The rows that the template has in a section, also those that are commented out.</summary>
     private static IEnumerable<string> ExampleRows(string section) =>

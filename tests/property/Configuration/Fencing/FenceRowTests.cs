@@ -16,18 +16,18 @@ public sealed partial class FenceRowTests
         ["fence_aws"] = "plug! region access_key secret_key filter skip_race_check skip_os_shutdown",
         ["fence_azure_arm"] =
             "plug! username password password_script resourceGroup tenantId subscriptionId network_fencing msi cloud "
-                + "metadata_endpoint",
+            + "metadata_endpoint",
         ["fence_gce"] =
             "plug! zone project method baremetalsolution apitimeout retries retrysleep serviceaccount plugzonemap "
-                + "proxyhost proxyport earlyexit warntimeout errortimeout",
+            + "proxyhost proxyport earlyexit warntimeout errortimeout",
         ["fence_ipmilan"] =
             "ip username password password_script lanplus privlvl auth cipher hexadecimal_kg ipport method plug target",
         ["fence_openstack"] =
             "plug username password password_script auth_url project_name user_domain_name project_domain_name cloud "
-                + "openrc uuid cacert ssl_insecure apitimeout auth_plugin",
+            + "openrc uuid cacert ssl_insecure apitimeout auth_plugin",
         ["fence_pve"] =
             "ip! plug! username! vmtype password password_script pve_node pve_node_auto ipport ssl ssl_insecure "
-                + "ssl_secure method",
+            + "ssl_secure method",
         ["fence_redfish"] =
             "ip username! password password_script plug ipport redfish_uri systems_uri ssl ssl_insecure ssl_secure",
         ["fence_virsh"] =

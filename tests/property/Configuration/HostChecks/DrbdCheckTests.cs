@@ -82,7 +82,7 @@ public sealed class DrbdCheckTests
         {
             host.DiskInKernel =
                 $"resource r0 {{\n net {{\n {net}\n }}\n _this_host {{\n volume 0 {{\n device\t\t\tminor 0;\n"
-                    + $" {volume}\n }}\n }}\n}}\n";
+                + $" {volume}\n }}\n }}\n}}\n";
             return host;
         });
 
@@ -235,7 +235,7 @@ public sealed class DrbdCheckTests
 
     private static string Resource(string options, string[] hosts) =>
         "<config><resource name=\"r0\" conf-file-line=\"/etc/drbd.d/r0.res:1\">"
-            + $"{string.Concat(hosts.Select(h => $"<host name=\"{h}\"/>"))}"
+        + $"{string.Concat(hosts.Select(h => $"<host name=\"{h}\"/>"))}"
         + string.Concat(
             options
                 .Split("; ", StringSplitOptions.RemoveEmptyEntries)

@@ -255,16 +255,15 @@ public sealed class MessageCodecTests
             KeepAliveMessage k =>
                 $"{k with { Report = k.Report with { Slots = [], Expiries = [], Mounts = [], Originals = [] } }} "
                     + $"{Story(k.Report)}",
-            AnswerMessage a =>
-                $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} "
-                    + $"{(a.Report is { } report ? Story(report) : "")}",
+            AnswerMessage a => $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} "
+                + $"{(a.Report is { } report ? Story(report) : "")}",
             _ => "",
         };
 
     private static string Story(NodeReport report) =>
         $"{report with { Slots = [], Expiries = [], Mounts = [], Originals = [] }} "
-            + $"{string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}"
-            + $"|{string.Join(',', report.Originals)}|"
+        + $"{string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}"
+        + $"|{string.Join(',', report.Originals)}|"
         + string.Join(',', report.Databases.Select(d => $"{d} {string.Join(' ', d.Flushed)}"))
         + string.Join(',', report.Disks);
 

@@ -79,8 +79,9 @@ internal static class CommandLines
         {
             foreach (var spelling in CommandTree.Spellings(option))
                 yield return $"{path} {spelling}"
-                    + (option.Arity.MaximumNumberOfValues == 0 || CommandTree.ValueName(option) is null
-                        ? "" : " VALUE");
+                    + (
+                        option.Arity.MaximumNumberOfValues == 0 || CommandTree.ValueName(option) is null ? "" : " VALUE"
+                    );
         }
         foreach (var sub in command.Subcommands)
         {

@@ -13,7 +13,7 @@ public sealed class RsyncTests
 {
     private const string Row =
         "www, ip:web, /srv/www/, mirror, every=60, timeout=90, handover=0, bandwidth=500, user=sync, "
-            + "key=/root/.ssh/id, port=2222, mounted=yes";
+        + "key=/root/.ssh/id, port=2222, mounted=yes";
 
     [Fact]
     public void Read_Row_EveryValueOfIt()

@@ -86,5 +86,5 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
 
     private static string Describe(WorldVolume copy) =>
         $"{copy.Host.Id} is "
-            + $"{(copy.Seen is { } seen ? $"{seen.Role}, {seen.Disk}, {seen.Peers[0].Connection}" : "down")}";
+        + $"{(copy.Seen is { } seen ? $"{seen.Role}, {seen.Disk}, {seen.Peers[0].Connection}" : "down")}";
 }

@@ -55,7 +55,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
                 DetachReplica order => DetachReplica(order),
                 Promote order => Promote(order),
                 Serve order => Serve(order),
-                SwitchOver order => SwitchOver(order),
+                DemoteForSwitchover order => SwitchOver(order),
                 StayStopped => KeepStopped(),
                 _ => "",
             };
@@ -236,7 +236,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
         return "";
     }
 
-    private string SwitchOver(SwitchOver order)
+    private string SwitchOver(DemoteForSwitchover order)
     {
         if (data.Server.Role != ReplicaRole.Primary || data.Server.ConfirmedBy(order.To) < data.Server.Wal.Length)
             return "";

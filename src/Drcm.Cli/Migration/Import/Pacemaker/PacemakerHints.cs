@@ -112,9 +112,8 @@ internal static class PacemakerHints
                 ": let systemd start it on every node, and a check move the address to one where it "
                     + "works (docs/checks.md)",
             { Name: "bundle" } => ": write the unit of systemd that runs the container into [CM_SERVICES]",
-            _ =>
-                ": drcm promotes only PostgreSQL and DRBD; run it on one node at a time, with its data on a DRBD "
-                    + "resource (docs/drbd.md)",
+            _ => ": drcm promotes only PostgreSQL and DRBD; run it on one node at a time, with its data on a DRBD "
+                + "resource (docs/drbd.md)",
         };
 
     private static string Primitive(CibElement primitive) =>

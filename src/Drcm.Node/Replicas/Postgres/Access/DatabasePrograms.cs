@@ -50,7 +50,10 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
                     "sh",
                 ];
         environment = [.. environment.IsDefault ? [] : environment, .. carriers.Select((c, i) => $"{c}={ofOwner[i]}")];
-        var call = Call([.. AsAccount(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments], timeout);
+        var call = Call(
+            [.. AsAccount(files.Owner), .. shell, Path.Combine(files.Programs, program), .. arguments],
+            timeout
+        );
         var result = await Runner.RunAsync(
             call with
             {

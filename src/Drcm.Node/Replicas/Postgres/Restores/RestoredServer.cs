@@ -271,7 +271,9 @@ internal sealed class RestoredServer
     private void RemoveReservations() =>
         Files.Owner.Do(() =>
         {
-            foreach (var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == ReservedMarker))
+            foreach (
+                var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == ReservedMarker)
+            )
                 File.Delete(file);
         });
 }

@@ -74,7 +74,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
     private bool BeginsHere(ReplicaOrder order) =>
-        order is Promote or Serve or SwitchOver
+        order is Promote or Serve or DemoteForSwitchover
         || (context.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
 
     /// <summary>Whether the data are another database than the primary's. A clone has the same identifier, but was a

@@ -78,7 +78,7 @@ internal sealed class PrimaryOrders(
         }
     }
 
-    public async Task SwitchOverAsync(SwitchOver order, CancellationToken cancellationToken)
+    public async Task SwitchOverAsync(DemoteForSwitchover order, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
         // The replicas would report a locked login only at their next check.

@@ -39,7 +39,7 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
 
     private const string IsArchiving =
         "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> "
-            + "'off' limit 1";
+        + "'off' limit 1";
 
     private const string HasAll = """
         select 1 from pg_stat_replication
@@ -123,7 +123,9 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
                     await Task.Delay(PollInterval, Time, cancellationToken);
                     hasAll = await session.OneAsync(HasAll, cancellationToken, to) is not null;
                     // The server may have started a session in its last moment.
-                    isDone = hasAll && await session.OneAsync(TerminateSessions, cancellationToken, DatabaseSession.Name) == "0";
+                    isDone =
+                        hasAll
+                        && await session.OneAsync(TerminateSessions, cancellationToken, DatabaseSession.Name) == "0";
                 }
             }
             // Some sessions do not end, such as a parallel query, which waits for the halted server.

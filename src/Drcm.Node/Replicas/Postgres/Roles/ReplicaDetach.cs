@@ -63,7 +63,10 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
     /// <summary>Asks for the end of the WAL on a replication connection, or else reads it from the files. Backups may
     /// have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has flushed at its
     /// end.</summary>
-    private async Task<(WalEnd End, bool IsFromFiles)> FindWalEndAsync(Postmaster server, CancellationToken cancellationToken)
+    private async Task<(WalEnd End, bool IsFromFiles)> FindWalEndAsync(
+        Postmaster server,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -65,7 +65,12 @@ internal sealed record ServerFacts(
         var asked = MonotonicClock.Now;
         var rows = isPrimary
             ? await session.AskAsync(PrimaryQuery, cancellationToken)
-            : await session.AskAsync(ReplicaQuery, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
+            : await session.AskAsync(
+                ReplicaQuery,
+                cancellationToken,
+                followed?.ShownHost ?? "",
+                $"{followed?.Port ?? 0}"
+            );
         var facts = rows
             is [
                 [

@@ -126,7 +126,10 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         context.Time.GetElapsedTime(since) is var passed && passed < 2 * PollTimeout ? passed : 2 * PollTimeout;
 
     private void CountSilence(bool isSilent) =>
-        (_silence, _polledAt) = (isSilent ? _silence + CappedTimeSince(_polledAt) : TimeSpan.Zero, context.Time.GetTimestamp());
+        (_silence, _polledAt) = (
+            isSilent ? _silence + CappedTimeSince(_polledAt) : TimeSpan.Zero,
+            context.Time.GetTimestamp()
+        );
 
     /// <returns>Null: the answer is an error.</returns>
     private async Task<ServerAnswer?> AskAsync(OrderProgress progress)

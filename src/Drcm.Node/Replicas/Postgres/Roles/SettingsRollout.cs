@@ -115,7 +115,9 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             return true;
         if (order is Serve)
             return context.IsOnlyReplica();
-        var before = others.Count(c => IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0);
+        var before = others.Count(c =>
+            IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0
+        );
         return now - _wanted.Since >= before * Turn;
     }
 

@@ -74,12 +74,15 @@ internal sealed class StalledReplicas
         }
         // A replica without a connection reports that itself.
         foreach (
-            var (replica, _) in _replicas.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))
+            var (replica, _) in _replicas.Where(c =>
+                c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key)
+            )
         )
             _late[replica] = ServerWatch.LateFor;
         var stalled = _replicas.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
         return [.. stalled.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
-        bool IsOver(string replica, TimeSpan still) => still < limit ? !_doubted.Contains(replica) : still - limit > ForgetAfter;
+        bool IsOver(string replica, TimeSpan still) =>
+            still < limit ? !_doubted.Contains(replica) : still - limit > ForgetAfter;
     }
 }

@@ -116,7 +116,11 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
         [
             .. found.Select(p => p with { Effects = p.Effects | ProblemEffects.NeedsRepair, IsFromCheck = true }),
         ];
-        _orderProblems = [.. PromotionProblems().Select(p => p with { IsFromCheck = true }), .. _checkProblems.Select(Hindering)];
+        _orderProblems =
+        [
+            .. PromotionProblems().Select(p => p with { IsFromCheck = true }),
+            .. _checkProblems.Select(Hindering),
+        ];
     }
 
     public void ClearCheckResult() => _checkProblems = [];

@@ -43,7 +43,8 @@ internal sealed class DatabaseSettings(
         Write(TextOf(list, NamesFor(list)) + (Slots().Logical ? "sync_replication_slots = off\n" : ""));
 
     /// <summary>Stores the settings of a replica of that primary, and its password.</summary>
-    /// <param name="emptied">A custom setting that has no effect until the next write; null: none.</param>
+    /// <param name="emptied">A setting of the administrator, such as <c>archive_command</c>, that has no effect until
+    /// the next write; null: none.</param>
     /// <exception cref="IOException">Not stored.</exception>
     public void Follow(PrimaryAddress primary, string copy, string slot = "", string? emptied = null)
     {

@@ -107,7 +107,9 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         IsTlsRefused = distrusted is not null;
         if (IsTlsRefused)
             return distrusted;
-        if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(context.Clients()) is { } notListening)
+        if (
+            (await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(context.Clients()) is { } notListening
+        )
             return notListening;
         if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused)
             return refused;

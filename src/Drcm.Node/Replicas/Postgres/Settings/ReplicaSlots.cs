@@ -21,7 +21,7 @@ internal sealed class ReplicaSlots
 
     private const string RemoveLost =
         "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and "
-            + "wal_status = 'lost'";
+        + "wal_status = 'lost'";
 
     private const string Create = """
         select pg_create_physical_replication_slot($1)

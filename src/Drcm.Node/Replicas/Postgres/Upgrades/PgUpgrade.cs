@@ -147,7 +147,11 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
                 .Where(line => Path.GetExtension(file) == ".txt" || IsError(line))
                 .TakeLast(LinesMax)
         );
-        string[] all = [Words.Clip(message, LinesMax * 80), .. details.Take(LinesMax).Select(d => $"  {Words.Clip(d)}")];
+        string[] all =
+        [
+            Words.Clip(message, LinesMax * 80),
+            .. details.Take(LinesMax).Select(d => $"  {Words.Clip(d)}"),
+        ];
         return message.Length == 0 ? null : string.Join('\n', all);
     }
 

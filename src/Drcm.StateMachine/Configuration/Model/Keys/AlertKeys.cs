@@ -35,7 +35,7 @@ internal static class AlertKeys
             Set = (r, value) => r with { To = value },
             Meaning =
                 "mail, text: the recipients. A text message goes to the gateway of a mobile carrier, "
-                    + "as number@gateway.",
+                + "as number@gateway.",
             Example = "to=ops@example.com root@example.com",
             Change = KeyChange.AtOnce,
         },

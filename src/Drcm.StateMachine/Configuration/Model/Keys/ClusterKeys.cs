@@ -144,8 +144,8 @@ internal static class ClusterKeys
                     },
             Meaning =
                 "Two nodes without a witness: addresses outside of the cluster, such as the router. "
-                    + "When the nodes lose contact, a node may continue alone only if one of these addresses answers. "
-                    + "none: it may continue alone only after it has fenced the other node.",
+                + "When the nodes lose contact, a node may continue alone only if one of these addresses answers. "
+                + "none: it may continue alone only after it has fenced the other node.",
             Example = "arbitration_ip = 192.168.10.1",
             Change = KeyChange.AtOnce,
             IsList = true,

@@ -28,7 +28,7 @@ public sealed class KeyTable
         {
             RemedyForReserved =
                 "remove it: the order of backups does this, and of the nodes that list a resource as a backup the "
-                    + "first one in this file comes first",
+                + "first one in this file comes first",
         };
 
     /// <summary><c>[CM_GROUPS]</c>, whose rows have no keys.</summary>
@@ -37,7 +37,7 @@ public sealed class KeyTable
         {
             Remark =
                 "One node runs all members and moves them together. They start in this order, each when the one before "
-                    + "it runs, and stop in reverse.",
+                + "it runs, and stop in reverse.",
         };
 
     public static KeyTable Replication { get; } =

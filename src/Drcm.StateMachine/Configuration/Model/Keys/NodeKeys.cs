@@ -212,7 +212,7 @@ internal static class NodeKeys
                 IsList = true,
                 Meaning =
                     $"Groups of [{GroupDefinition.Section}] whose home is this node. "
-                        + "Do not list their members anywhere else.",
+                    + "Do not list their members anywhere else.",
                 Example = $"{Groups} = pg",
                 Change = KeyChange.AtOnce,
             },

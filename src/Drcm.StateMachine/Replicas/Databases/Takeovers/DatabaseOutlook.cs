@@ -63,7 +63,9 @@ public sealed record DatabaseOutlook(
             ];
             NodeId[] confirming = [.. others.Where(node => WhyNotConfirming(node) is null)];
             // A list that is too short stays while it cannot become long enough.
-            var listed = confirming.Count(node => View.Of(node) is not { } report || State.List.Copies.Contains(report.Copy));
+            var listed = confirming.Count(node =>
+                View.Of(node) is not { } report || State.List.Copies.Contains(report.Copy)
+            );
             var goOn = State.List.IsShorterThan(View.Needed) && listed >= State.List.Needed;
             return confirming.Length >= View.Needed || goOn
                 ? null

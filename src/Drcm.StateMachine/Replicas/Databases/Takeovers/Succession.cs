@@ -31,6 +31,9 @@ internal static class Succession
 
     /// <summary>Whether a replica may be promoted: it has at least as much WAL as enough others.</summary>
     /// <param name="answers">Reports of this takeover.</param>
-    public static bool MayFollow(DatabaseState database, IEnumerable<ReportedReplica> answers, ReportedReplica replica) =>
-        IsEnough(database, answers.Where(a => a.Report.End <= replica.Report.End));
+    public static bool MayFollow(
+        DatabaseState database,
+        IEnumerable<ReportedReplica> answers,
+        ReportedReplica replica
+    ) => IsEnough(database, answers.Where(a => a.Report.End <= replica.Report.End));
 }

@@ -82,10 +82,7 @@ public static class Briefing
         {
             Slots = status.Slots.RemoveAll(slot => stopped.HeldUp.ContainsKey(slot.Slot)),
             Unfit = status.Unfit.RemoveAll(line => stopped.CauseOf(line) is not null),
-            Databases =
-            [
-                .. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] }),
-            ],
+            Databases = [.. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] })],
         };
 
     /// <summary>Every finding on its own, as programs get them.</summary>

@@ -99,9 +99,7 @@ internal static class DiskFindings
                 $"on {copy.Node}: drbdadm secondary {line.Disk}"
             );
         }
-        foreach (
-            var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c))
-        )
+        foreach (var copy in line.Copies.Where(c => c.Node != line.NeedsAcceptLoss && IsOnlyOutdated(status, line, c)))
         {
             yield return new(
                 HealthLevel.Degraded,

@@ -51,7 +51,7 @@ public sealed class LockUtilityTests : IDisposable
     {
         const string slow =
             "ps() { command ps \"$@\"; touch $dir/later; }; date() { local at=now; [ ! -e $dir/later ] || at='1 "
-                + "minute'; command date -d \"$at\" \"$@\"; }; ";
+            + "minute'; command date -d \"$at\" \"$@\"; }; ";
         var result = await _shell.RunAsync(Holder + slow + "(" + check + "; echo got it); kill -0 $held");
         Assert.True(result.Succeeded);
         Assert.Contains("is still running", result.Output, StringComparison.Ordinal);
@@ -81,7 +81,7 @@ public sealed class LockUtilityTests : IDisposable
     {
         const string hung =
             "bash -c 'trap \"\" TERM; (trap \"\" TERM; sleep 600; :) & echo $! >$dir/child; sleep 600; :' & held=$!; "
-                + "until [ -s $dir/child ]; do :; done; echo -n $held >$dir/lock; ";
+            + "until [ -s $dir/child ]; do :; done; echo -n $held >$dir/lock; ";
         var result = await _shell.RunAsync(
             hung
                 + Use

@@ -261,7 +261,7 @@ public sealed class ScriptRunnerTests : IDisposable
         // test that has failed.
         var text =
             $"(while [ -d {_directory.Root} ] && [ ! -e {mark} ]; do echo chatter; done; "
-                + $"touch {mark}.seen) & echo chatter";
+            + $"touch {mark}.seen) & echo chatter";
         var result = await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         Assert.True(result.Succeeded);
         Assert.Contains("chatter", result.Output, StringComparison.Ordinal);
@@ -280,7 +280,7 @@ public sealed class ScriptRunnerTests : IDisposable
         var (go, done) = (_directory["go"], _directory["done"]);
         var text =
             $"(set -e; while [ ! -e {go} ]; do test -d {_directory.Root}; sleep 0.01; done; head -c 1000000 /dev/zero; "
-                + $"echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
+            + $"echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
         await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         try
         {

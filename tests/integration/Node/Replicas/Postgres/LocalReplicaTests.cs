@@ -225,5 +225,5 @@ public sealed class LocalReplicaTests
 
     private static string Files(TestDatabase database) =>
         $"{string.Join(' ', Directory.GetFiles(database.Files.Data).Order(StringComparer.Ordinal))}\n"
-            + $"{File.ReadAllText(Path.Combine(database.Files.Data, "postgresql.auto.conf"))}";
+        + $"{File.ReadAllText(Path.Combine(database.Files.Data, "postgresql.auto.conf"))}";
 }

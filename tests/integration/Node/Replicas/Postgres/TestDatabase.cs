@@ -40,7 +40,7 @@ internal sealed class TestDatabase : IAsyncDisposable
     public string Host =>
         field ??=
             $"127.{(Environment.ProcessId & 0x7f) + 100}.{Environment.ProcessId >> 7 & 0xff}."
-                + $"{Interlocked.Increment(ref _addresses) + 1}";
+            + $"{Interlocked.Increment(ref _addresses) + 1}";
 
     /// <summary>The server opens a port at its next start.</summary>
     public void Listen() => File.AppendAllText(Files.Settings, $"listen_addresses = '{Host}'\n");

@@ -106,9 +106,8 @@ internal sealed class SmtpListener : IAsyncDisposable
                 from = Address(line);
             var reply = verb switch
             {
-                "EHLO" =>
-                    "250-test\r\n250-PIPELINING\r\n"
-                        + $"{(Certificate is null || stream is SslStream ? "" : "250-STARTTLS\r\n")}250 8BITMIME",
+                "EHLO" => "250-test\r\n250-PIPELINING\r\n"
+                    + $"{(Certificate is null || stream is SslStream ? "" : "250-STARTTLS\r\n")}250 8BITMIME",
                 "STARTTLS" => "220 go ahead",
                 "RCPT" => ReplyTo(Address(line)),
                 "DATA" => "354 go on",

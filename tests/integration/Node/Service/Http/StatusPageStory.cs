@@ -12,11 +12,11 @@ internal static class StatusPageStory
 
     private const string HealthyRowsHaveTwoLines =
         "[...document.querySelectorAll('tr.calm')].length > 2 && [...document.querySelectorAll('tr.calm')].every(r => "
-            + "r.offsetHeight < 3 * parseFloat(getComputedStyle(document.body).lineHeight))";
+        + "r.offsetHeight < 3 * parseFloat(getComputedStyle(document.body).lineHeight))";
 
     private const string NoRowRepeatsItsName =
         "[...document.querySelectorAll('#resources tr')].every(r => "
-            + "!r.querySelector('.why').textContent.includes(r.querySelector('b').textContent))";
+        + "!r.querySelector('.why').textContent.includes(r.querySelector('b').textContent))";
 
     /// <summary>Every resource runs on its home node.</summary>
     public static async Task SeeHealthyAsync(Chromium page, string node, int bars, CancellationToken cancellationToken)

@@ -74,7 +74,7 @@ public sealed partial class PrometheusTests
     {
         var text =
             $"{cluster.Text([1, 2, 3], witness: 3)}[CM_CHECKS]\nroot, file /\n[CM_OPTIONS]\n"
-                + "application:app1, with=check:root\n";
+            + "application:app1, with=check:root\n";
         foreach (var node in (int[])[1, 2, 3])
             cluster.Start(node, text);
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], Ended);

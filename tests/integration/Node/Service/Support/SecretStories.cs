@@ -154,7 +154,7 @@ public sealed class SecretStories : IAsyncDisposable
         return _cluster
                 .Text([1], _ =>
                     $"node_services = queue\nnode_filesystems = share\nfence = {refuses}, ip=board, "
-                        + $"password={Marker}g{version}\n"
+                    + $"password={Marker}g{version}\n"
                 )
                 .Replace(", touch ", $", echo --password={Marker}a; touch ", StringComparison.Ordinal)
                 .Replace(", test -e ", $", API_TOKEN={Marker}b test -e ", StringComparison.Ordinal)

@@ -19,7 +19,7 @@ public sealed record ApplicationDefinition : ResourceDefinition
             Fields = ["nickname", "user:group", "start_program", "stop_program", "ensure_script"],
             Remark =
                 "A program that runs as user:group. The other columns are shell commands. ensure_script checks whether "
-                    + "it runs, and starts it again; it may be left out.",
+                + "it runs, and starts it again; it may be left out.",
             IsLastOptional = true,
             Programs = 3,
             IsKeptBy = n => n.KeepApplications,

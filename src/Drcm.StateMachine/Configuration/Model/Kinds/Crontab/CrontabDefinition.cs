@@ -20,7 +20,7 @@ public sealed record CrontabDefinition : ScriptedDefinition
             Fields = ["nickname", "template_file", "install_location", "resource_script"],
             Remark =
                 "A crontab that cron reads on one node at a time. template_file: its text, on every node. "
-                    + "install_location: the directory that cron reads.",
+                + "install_location: the directory that cron reads.",
             IsAlwaysExclusive = true,
             CanBeSeen = true,
             Read = (id, v) =>

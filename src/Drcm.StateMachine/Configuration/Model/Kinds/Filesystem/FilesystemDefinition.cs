@@ -20,7 +20,7 @@ public sealed record FilesystemDefinition : ScriptedDefinition
             Fields = ["nickname", "source", "target", "resource_script"],
             Remark =
                 "A file system. source: a device, UUID=…, LABEL=…, SERVER:/DIRECTORY, or drbd:RESOURCE. "
-                    + "target: the mount point.",
+                + "target: the mount point.",
             CanBeSeen = true,
             IsKeptBy = n => n.KeepFilesystems,
             Read = (id, v) =>

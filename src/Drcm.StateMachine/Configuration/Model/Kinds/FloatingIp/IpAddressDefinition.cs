@@ -22,7 +22,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             Fields = ["nickname", "address", "netmask", "interface", "resource_script"],
             Remark =
                 "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, "
-                    + "or 'eth0|eth1' for the first one that is up.",
+                + "or 'eth0|eth1' for the first one that is up.",
             IsAlwaysExclusive = true,
             CanBeSeen = true,
             Fault = v =>

@@ -8,7 +8,7 @@ public static class OcfCheck
 
     public static string NeedsPromotion(OcfAgent agent) =>
         $"{agent} does its work only when one of several instances is promoted, which drcm does not do; "
-            + "use an agent that runs on one node at a time";
+        + "use an agent that runs on one node at a time";
 
     /// <summary>Why an agent that is installed here cannot be used: it needs promotion. Null if there is no such
     /// agent.</summary>
