@@ -11,6 +11,9 @@ namespace Drcm.Node.Replicas.Databases;
 /// <summary>The control loop for this node's server of one database, as primary or as replica. Each round derives an
 /// order from the cluster log, passes it to the <see cref="IReplicaDriver"/>, and polls the server's state for the
 /// leader. Operators' restarts, reloads and new base backups also go through this class.</summary>
+/// <remarks>An order is the state that the server has to reach, such as following a primary. The row is the database's
+/// line in cm.cfg. A promotion is the log entry that allows one start as a primary; <c>Last</c> is the newest one. A
+/// report's <c>Copy</c> is the name of this node's data, which changes with each base backup.</remarks>
 internal sealed class LocalReplica : IAsyncDisposable
 {
     /// <summary>The shortest poll interval. Each step of a takeover wakes the loop itself, so more polls would only
@@ -150,7 +153,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         LookAgain();
     }
 
-    /// <summary>Makes the driver forget its order, because the cluster log was replaced by another history.</summary>
+    /// <summary>Makes the driver forget its order, because the cluster log was replaced by another one, in which the
+    /// same index may mean another order.</summary>
     public void BeginAnew() => _isAnotherHistory = true;
 
     public void LookAgain()
@@ -227,7 +231,7 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     /// <summary>Replaces a replica's data with a new base backup. Returns when the replica receives WAL.</summary>
     /// <exception cref="ReplicaException">The log has no order for the replica, or a problem lasts.</exception>
-    /// <exception cref="IOException">The spool refuses.</exception>
+    /// <exception cref="IOException">drcm's state directory cannot be written.</exception>
     public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
         var former = Report?.Copy;

@@ -9,6 +9,8 @@ namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>Keeps one <see cref="LocalReplica"/> for each database that this node runs. Passes each new cluster state
 /// to the replicas, and publishes their reports after each change. Thread-safe.</summary>
+/// <remarks>A replica here is this node's server in any role, including the primary. A row is a database's line in
+/// cm.cfg. An incarnation is one run of the daemon.</remarks>
 internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsyncDisposable
 {
     /// <summary>How long a shutdown waits for the servers. The daemon's systemd unit has 100 s to stop.</summary>
@@ -53,7 +55,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         {
             if (_isDiscarded || state.Version < _removedAt)
                 return;
-            // Entries before the node's own introduction are history (O9): their promotions are over.
+            // Ignore states from before the log has recorded this run of the daemon: their promotions are no longer
+            // valid (rule O9 of docs/internals/ownership.md).
             if (
                 state.Nodes.TryGetValue(self, out var node)
                     ? node.Incarnation != incarnation
@@ -192,7 +195,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                 continue;
             _replicas.Remove(id);
             _ending.RemoveAll(e => e.IsCompleted);
-            // Only an upgrade lets a database continue under another row.
+            // Only a major upgrade lets a database continue in another PostgreSQL cluster.
             if (row is not null && _state.Databases.GetValueOrDefault(id.Nickname)?.Loss is not null)
                 upgraded[id] = Task.Run(() => replica.DisposeAsync().AsTask());
             else

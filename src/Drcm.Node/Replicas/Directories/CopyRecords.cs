@@ -20,6 +20,10 @@ internal sealed record CopyPlace(CopyName Name, string Directory, string Rules =
 /// received. They decide whether a push has to set replaced files aside. Each record is a file beside those of
 /// <see cref="CopyHistory"/>, flushed before it counts. All members throw <see cref="IOException"/> or
 /// <see cref="UnauthorizedAccessException"/> if the spool or the directory fails. Thread-safe.</summary>
+/// <remarks>A push is one rsync run from the directory's owner to another node. A token is the log index that
+/// identifies one ownership. A lineage lists the tokens whose changes a directory has. A run is a period in which one
+/// node wrote under one token, boot and file system. A version is a run with the number of a push in it. The spool is
+/// drcm's state directory.</remarks>
 internal sealed class CopyRecords(string folder, Action<string, string> store)
 {
     /// <summary>The most directories that one list may have. Each needs a file in the spool.</summary>

@@ -8,6 +8,8 @@ namespace Drcm.Node.Replicas.Directories;
 /// from its first process to its last, and holds flock(1) on it so that only one push runs at a time. A gate is opened
 /// for one ownership token. When the gate is closed, processes that still have its file open are killed, and later
 /// processes do not find the file.</summary>
+/// <remarks>A push is one rsync run from the directory's owner to another node. The token is the log index at which
+/// that node became the owner.</remarks>
 internal sealed class PushGates(string runDir, string clusterGroup)
 {
     /// <summary>Time that rsync has to store what has arrived. After it, rsync is killed.</summary>

@@ -10,6 +10,10 @@ namespace Drcm.Node.Replicas.Directories;
 /// keep the files that it replaces, and provides the folder into which rsync moves them. All members throw
 /// <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> if a disk fails; the push is refused
 /// then.</summary>
+/// <remarks>A push is one rsync run from a directory's owner to this node's copy. A token is the log index that
+/// identifies one ownership. A lineage lists the tokens whose changes a copy has. A version is the state that one push
+/// carries, and a record stores the versions of a copy. An answer is judged if the receiver has decided what to set
+/// aside. A list is a set of directories that the <c>sync_*.sh</c> scripts push.</remarks>
 internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety safety)
 {
     /// <summary>Space that stays free on the file system with the kept files, which often has the spool and the logs
@@ -21,7 +25,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     /// <summary>Records that a push begins.</summary>
     /// <param name="user">Account of the receiving rsync.</param>
     /// <param name="isNewList">The pushes of earlier releases have left this directory out.</param>
-    /// <returns>The answer without its lock.</returns>
+    /// <returns>The answer for the sender. The caller adds the lock file for rsync.</returns>
     public PeerAnswer Begin(
         CopyPlace place,
         NodeId from,
@@ -46,7 +50,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             var folder = MakeFolder(FolderOf(place, token), user);
             var reason = safety.All.FirstOrDefault(item => item.Path == folder)?.Reason;
             safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
-            // Files are copied out of a mount point. And each push that fails keeps one more version of them.
+            // Kept files need extra room if they cannot be renamed across a mount point, or if failed pushes have each
+            // kept a version of them.
             var needsRoom =
                 DirectoryInspector.HasMounts(place.Directory) || Directory.EnumerateFileSystemEntries(folder).Any();
             answer = answer with

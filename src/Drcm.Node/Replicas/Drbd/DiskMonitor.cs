@@ -12,6 +12,10 @@ namespace Drcm.Node.Replicas.Drbd;
 /// <summary>Polls the DRBD resources of this node's file systems, periodically and after each event of DRBD. Reports
 /// copies that nobody may use, sends the findings of <see cref="DiskWatch"/> to the leader, and resumes frozen writes
 /// when that is allowed.</summary>
+/// <remarks>A copy is one node's DRBD disk. The cluster log marks it as outdated while it may lack acknowledged writes.
+/// The owner is the node that is assigned the file system (the slot); the token is the log index of that assignment.
+/// Writes are frozen while DRBD waits for its fence-peer handler. The guard here is the DRBD configuration that makes
+/// it call drcm's handler.</remarks>
 internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 {
     /// <summary>Number of periodic polls between two readings of a resource's fencing options. DRBD has no event for
@@ -108,7 +112,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 continue;
             if (!slot.Lists(definition, self))
                 continue;
-            // The log first, then DRBD: only a reading from after an entry "outdated" may call that copy current.
+            // Read the log before DRBD: only a DRBD state that is newer than an "outdated" mark may clear that mark.
             var state = State();
             var watch = WatchOf(disk);
             var news = watch.See(

@@ -11,6 +11,10 @@ namespace Drcm.Node.Replicas.Postgres;
 
 /// <summary>Carries out one order of the log at a time on the local server, mostly through <see cref="FollowOrders"/>
 /// and <see cref="PrimaryOrders"/>. Also runs the periodic check between orders.</summary>
+/// <remarks>An order is what the cluster log demands of this server, such as to follow, to serve, or to detach (stop
+/// receiving WAL for a takeover). <c>_hold</c> is maintenance mode. <c>Holds</c> are pauses and delays of the WAL
+/// replay. Limits are settings such as <c>max_connections</c>, for which a replica needs at least its primary's values.
+/// Foreign servers and data are those without drcm's settings.</remarks>
 internal sealed class OrderRunner
 {
     private readonly ReplicaContext _context;
@@ -136,12 +140,12 @@ internal sealed class OrderRunner
     /// <summary>Clears what an interrupted order has left on a running server.</summary>
     private async Task PrepareRunningServerAsync(Postmaster server)
     {
-        // A daemon that was killed during a switchover has left the server closed.
+        // A daemon that was killed during a switchover may have left the postmaster halted by SIGSTOP.
         DatabaseServer.LetClientsIn(server.Id);
-        // A daemon that was killed during a trial may have left it with settings that let no session in.
+        // A daemon that was killed while it tried new settings may have left some that let no session in.
         if (!_hasRun && server.IsOwn(_context.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
             _own.Server.Reload();
-        // In maintenance, the order may be refused before it asks for the session.
+        // A smart shutdown waits for drcm's session. Close it here, because maintenance may refuse the order early.
         if (server.IsStopping)
             await _local.DisposeAsync();
     }
@@ -151,8 +155,8 @@ internal sealed class OrderRunner
         if (_hold.IsOn || _own.Server.Running is not { } server)
             return;
         await _own.Server.StopAsync(cancellationToken);
-        // Store the final WAL position, so that data which are set back later are noticed (rule 11). The last poll may
-        // have missed the last commits.
+        // Store the final WAL position, so that a later return to an older snapshot is noticed (rule 11 of
+        // docs/internals/postgres.md). The last poll may have missed the last commits.
         if (
             server.IsPrimary
             && ControlFile.Of(_context.Files) is { IsStoppedPrimary: true } control

@@ -16,11 +16,15 @@ namespace Drcm.Node.Replicas.Postgres;
 /// <summary>Drives this node's server of one PostgreSQL database. Carries out the newest order of the log in the
 /// background, retries it until it succeeds, and then checks the server periodically. Also builds the reports from
 /// which the leader decides takeovers.</summary>
+/// <remarks>An order is what the cluster log demands of this server, such as to follow or to serve; its entry is its
+/// log index. A copy is a node's data, and gets a new name when they are replaced. It is stray if no promotion in the
+/// log explains its timeline. A silent replica has stopped receiving WAL for a takeover. A closed one accepts no
+/// session yet. An accepted loss is an operator's decision to continue without some commits.</remarks>
 internal sealed class PostgresDriver : IReplicaDriver
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The pause after a costly failure doubles up to this.</summary>
+    /// <summary>The pause after a failure of long work, such as a base backup, doubles up to this.</summary>
     private static readonly TimeSpan RetryIntervalMax = TimeSpan.FromMinutes(2);
 
     /// <summary>Resolution of the reported replication lag. A finer one would only make each report differ from the
@@ -142,7 +146,7 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public void Take(ReplicaOrder order)
     {
-        // A replica would otherwise keep trying with a TLS demand that cm.cfg has taken back.
+        // A changed TLS requirement repeats the order. A replica would otherwise keep connecting with the old one.
         var tls = _context.Tls();
         var isSame =
             _order?.Entry == order.Entry
@@ -197,8 +201,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         // The stored state is read first, because a promotion is in the progress before it is stored. Read the other
         // way round, a promotion could look like a stopped primary.
         var before = _context.Memory.Stored;
-        // The name comes after the progress: what is said of a former copy must not count for its successor, nor the
-        // reverse.
+        // The copy's name is read after the progress, so that the progress of replaced data is not reported under the
+        // new name, nor the reverse.
         var progress = _state.Progress;
         var copy = _context.Memory.Stored.Name;
         var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;

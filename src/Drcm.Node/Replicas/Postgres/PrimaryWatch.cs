@@ -11,9 +11,14 @@ namespace Drcm.Node.Replicas.Postgres;
 /// have taken over. This is the daemon's part of <see cref="PrimaryDeadline"/>: it lists the primaries for the guard,
 /// and probes them while the node has no lease. It also watches those that an earlier daemon has listed, because a
 /// daemon without a quorum gets no order from the log. Thread-safe.</summary>
+/// <remarks>A lease is a node's time-limited permission from the majority to run exclusive resources. A primary is
+/// backed while its node has a lease, or its replicas confirm a test commit (the probe). The guard is a separate
+/// process that stops the primary if the daemon dies or hangs. The table is a file that both share, with one place for
+/// each primary.</remarks>
 internal sealed class PrimaryWatch : IPrimaryWatch
 {
-    /// <summary>The longest pause between two checks of the lease, which a refusal can end at any time (O8).</summary>
+    /// <summary>The longest pause between two checks of the lease, which a voter's refusal can end at any time (rule O8
+    /// of docs/internals/ownership.md).</summary>
     private static readonly TimeSpan PollIntervalMax = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();

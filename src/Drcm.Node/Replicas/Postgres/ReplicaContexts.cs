@@ -14,6 +14,9 @@ namespace Drcm.Node.Replicas.Postgres;
 
 /// <summary>Finds this node's files of each database in <c>[CM_POSTGRES]</c>, and builds its
 /// <see cref="ReplicaContext"/>.</summary>
+/// <remarks>A context has all that the code for one local server needs: files, stored state, configuration and
+/// callbacks. A row is a database's line in cm.cfg. An agreement is an operator's consent to replace an unrelated
+/// database in the data directory.</remarks>
 /// <param name="spool">The folder that keeps the stored state of each replica.</param>
 /// <param name="configured">The present configuration. It is read at each use, so that a context need not be rebuilt
 /// when it changes, unless its own row does.</param>
@@ -39,11 +42,11 @@ internal sealed class ReplicaContexts(
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>The daemon's keeper of former data.</summary>
+    /// <summary>Tracks replaced data, which stay for some days or until an operator removes them.</summary>
     public DataSafety Safety { get; init; } = new(spool);
 
-    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not
-    /// in maintenance.</summary>
+    /// <summary>Whether the database was initialised on another node, so that this node needs no data of its own, and
+    /// is not in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
     /// <inheritdoc cref="ReplicaContext.IsDown"/>
@@ -182,8 +185,8 @@ internal sealed class ReplicaContexts(
             );
     }
 
-    /// <summary>The nodes that are listed for the database. The route decides from which of its addresses a node
-    /// connects.</summary>
+    /// <summary>The nodes that are listed for the database. A node may connect from any of its addresses, depending on
+    /// its routing table.</summary>
     private IEnumerable<NodeDefinition> NodesOf(ResourceId database)
     {
         var topology = Topology.Of(configured());

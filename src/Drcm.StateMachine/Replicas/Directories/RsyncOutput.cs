@@ -87,7 +87,7 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
         if (output.Contains("Host key verification failed", StringComparison.Ordinal))
             return $"the host key of {to} is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts, "
                 + "after you have compared the key";
-        // ssh lists its methods in the brackets, rsync the number of the error.
+        // "Permission denied (publickey)" comes from ssh; "Permission denied (13)" is a file error of rsync.
         var ofSsh = output.Replace("Permission denied (13)", "", StringComparison.Ordinal);
         if (Has(ofSsh, "Permission denied (", "Too many authentication failures"))
             return $"{to} accepts no ssh key of root; add the public key to authorized_keys there";

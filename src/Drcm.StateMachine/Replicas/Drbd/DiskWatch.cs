@@ -6,6 +6,10 @@ namespace Drcm.StateMachine.Replicas.Drbd;
 
 /// <summary>Turns each poll of one DRBD resource into reports for the leader: which copies are current or outdated, and
 /// whether the owner is lost. It also decides when frozen writes may continue (docs/internals/drbd.md).</summary>
+/// <remarks>A copy is one node's DRBD disk. An entry of the cluster log marks it as outdated if it may lack
+/// acknowledged writes. The owner is the node that is assigned the file system (the slot); the token is the log index
+/// of that assignment. <c>DoubtAt</c> is the index at which all copies were marked because the log may lack entries, as
+/// after a split brain. Writes are frozen while DRBD waits for its fence-peer handler.</remarks>
 public sealed class DiskWatch(NodeId self, string disk)
 {
     /// <summary>Periodic polls with frozen writes after which DRBD's fence-peer handler counts as dead. The handler
@@ -34,9 +38,11 @@ public sealed class DiskWatch(NodeId self, string disk)
     public bool MayThaw { get; private set; }
 
     /// <summary>Takes the result of one poll, and returns the reports for the leader.</summary>
-    /// <param name="state">Read before the poll: what DRBD says must be newer than the entry that it ends.</param>
+    /// <param name="state">Read before the poll: DRBD's state must be newer than an outdated mark that it
+    /// clears.</param>
     /// <param name="id">The file system on the disk.</param>
-    /// <param name="isLeading">This node leads the log. Any other leader hears the owner itself.</param>
+    /// <param name="isLeading">This node is the leader. Only then does it report a lost owner; any other leader has its
+    /// own link to the owner.</param>
     /// <param name="isDue">False: an event of DRBD has caused this poll, so no time may have passed since the last
     /// one.</param>
     public ImmutableArray<ReportDisk> See(
@@ -85,7 +91,8 @@ public sealed class DiskWatch(NodeId self, string disk)
             ];
         return [.. Thaw(poll), .. seen.IsPrimary ? Current(poll) : [], .. Behind(poll, state.Level)];
 
-        // An owner goes on saying that it is StandAlone: nothing keeps it from what it has.
+        // StandAlone is no fault if all other nodes are down or outdated. Outdated ones count only while the file
+        // system has no owner: an owner still reports the fault, which does not take the file system from it.
         bool IsOut(NodeDefinition other) =>
             state.Nodes.GetValueOrDefault(other.Id)?.Status == NodeStatus.Down
             || (slot?.IsPlaced == false && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other.Id) == true);
@@ -97,7 +104,7 @@ public sealed class DiskWatch(NodeId self, string disk)
     {
         var (known, seen) = (poll.Known, poll.Seen);
         var isWriter = poll.Slot.Owner == self && seen.IsPrimary;
-        // An owner from before a doubt may have been replaced in another history.
+        // An owner that was assigned before DoubtAt may have been replaced in entries that this log lacks.
         if (
             isWriter
             && seen.Disk == DrbdState.UpToDate
@@ -147,7 +154,8 @@ public sealed class DiskWatch(NodeId self, string disk)
 
     /// <summary>Does the work of a dead handler: reports the peer as outdated, and then sets <see cref="MayThaw"/>. The
     /// kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from after the
-    /// freeze counts: this node may have ended an earlier one without having read of that.</summary>
+    /// freeze counts: this node may have had an earlier mark cleared, in an entry that it has not applied
+    /// yet.</summary>
     private ImmutableArray<ReportDisk> Thaw(OwnDisk poll)
     {
         if (_frozenFor < HandlerPolls || poll.Others is not [var peer] || poll.Known.Outdated.ContainsKey(self))

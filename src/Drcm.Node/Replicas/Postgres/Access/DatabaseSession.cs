@@ -172,7 +172,8 @@ internal sealed class DatabaseSession : ISqlSession
         }
     }
 
-    /// <summary>Connects on this thread, so that the server sees its user.</summary>
+    /// <summary>Connects on this thread, so that peer authentication sees the thread's user: the owner of the
+    /// data.</summary>
     private static DatabaseSession Open(NpgsqlConnectionStringBuilder login, string database, TlsRequirement? tls)
     {
         login.Database = database;

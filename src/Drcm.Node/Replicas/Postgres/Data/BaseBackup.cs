@@ -48,7 +48,8 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         [
             .. spaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}")),
         ];
-        // These folders are recorded as parts of the new data, so the swap also ends drcm's permission to delete them.
+        // drcm deletes only folders whose recorded path and inode still match. The WAL and tablespace folders are
+        // recorded as parts of the new data, so they cannot be deleted once the swap has moved those.
         context.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
         string[] words =
         [

@@ -9,6 +9,8 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>Keeps track of the data that a replacement, rewind or restore leaves in folders beside the data directory.
 /// Hands them to <see cref="DataSafety"/>, which keeps them for some days or until an operator removes them.</summary>
+/// <remarks>Data that are set aside may exist only here, so only an operator deletes them. Retired data expire after
+/// some days, because the primary has all their acknowledged commits.</remarks>
 internal static partial class KeptData
 {
     /// <summary>Marks a folder with WAL of a former primary that the present one lacks.</summary>

@@ -21,8 +21,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 
     private string Format3Folder => SiblingFolders.Of(files, "settings");
 
-    /// <summary>Whether a release of format 3 has left saved files. It saved them as root, in a folder of the data's
-    /// owner, which distinguishes that folder from an administrator's of the same name.</summary>
+    /// <summary>Whether an earlier release of drcm (format 3) has left saved files. It saved them as root, in a folder
+    /// of the data's owner, which distinguishes that folder from an administrator's of the same name.</summary>
     private bool IsInterruptedAtFormat3 =>
         FileFacts.Of(Format3Folder, followsLink: false)?.User == files.Owner.User
         && BestEffort.Read(
@@ -45,7 +45,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             folders.Remove(f => f.Path == folder);
         if (!Directory.Exists(folder))
             _ = folders.Make(folder);
-        // Until the copies are made, the data do not count as damaged.
+        // The folder "saved" marks the data as damaged, so it gets that name only after the small files are copied.
         var target = Directory.Exists(saved) ? saved : NewIn(folder);
         var left = files.Owner.Read<string[]>(() =>
         {

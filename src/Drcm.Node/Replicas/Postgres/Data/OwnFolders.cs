@@ -8,8 +8,8 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <summary>Creates, records and deletes drcm's working folders beside a database. Deletes only those that are recorded
 /// in the spool, by path and inode. Data that must be kept are never among them: see <see cref="KeptData"/>.
 /// Thread-safe.</summary>
-/// <param name="record">Path of a file with a line for each folder: inode, birth, end, and path; then the same for its
-/// parts.</param>
+/// <param name="record">Path of a file with a line for each folder: inode, birth time, expiry and path; then the same
+/// for its parts (WAL and tablespaces on other disks).</param>
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {

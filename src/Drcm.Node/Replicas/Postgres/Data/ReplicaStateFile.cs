@@ -5,11 +5,15 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>The state of this node's replica that must survive a restart.</summary>
+/// <remarks>A promotion is the entry of the cluster log that makes a node the primary. A loss is a promotion that has
+/// given up commits on purpose; data from before it must be replaced. The log knows synchronous replicas by the names
+/// of their copies, so a renamed copy is no longer trusted to have the commits that it has confirmed. The numbered
+/// rules are in docs/internals/postgres.md.</remarks>
 /// <param name="Name">The name of its copy of the data, which no other copy ever had.</param>
 /// <param name="Used">The newest promotion that it has used. Each allows one start as a primary (rule 1).</param>
 /// <param name="Loss">Key of the newest <see cref="DatabaseState.Loss"/> that its data follow; empty: none.</param>
-/// <param name="Known">End of a WAL record that it had on its disk. Without this WAL, it is another copy (rule
-/// 7).</param>
+/// <param name="Known">End of a WAL record that it had on its disk. Data that lack this WAL were restored, and get a
+/// new name (rule 7).</param>
 internal sealed record StoredReplica(string Name, LogIndex Used, WalEnd Known, string Loss = "")
 {
     /// <summary>The value of <see cref="Loss"/> for a stray copy.</summary>

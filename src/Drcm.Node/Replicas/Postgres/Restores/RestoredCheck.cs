@@ -34,7 +34,8 @@ internal static class RestoredCheck
             return $"{folder} belongs to PostgreSQL {version}, not to {live.Version}";
         if (own is not null && system != own)
             return $"{folder} is another database: its system identifier differs";
-        // drcm also runs the servers of other databases, and only the settings of a restore tell them apart.
+        // Only drcm's own restore server may run here. Note, the header of its settings, distinguishes it from the
+        // servers that drcm runs for other databases.
         if (Postmaster.Processes(files).Any() && (restored.Note is null || Postmaster.Of(files)?.IsOwn(files) == false))
             return $"a server runs on {folder}; stop it first";
         return WhyNotPlaced(live, folder, facts) ?? WhyShared(live, restored);

@@ -20,7 +20,8 @@ internal sealed class RestoredServer
 
     private const int FirstWithoutStatisticsFolder = 15;
 
-    /// <summary>The limit on attempts to start. Each start may find a higher limit in the WAL.</summary>
+    /// <summary>The limit on attempts to start. Each start may find in the WAL that a setting such as
+    /// <c>max_connections</c> has to be higher.</summary>
     private const int StartsMax = 8;
 
     private const string Replay = """
@@ -57,7 +58,8 @@ internal sealed class RestoredServer
 
     public DatabaseFiles Files { get; }
 
-    /// <summary>The first line of its settings, without <see cref="Header"/>; null: drcm has not prepared it.</summary>
+    /// <summary>The text after <see cref="Header"/> in its settings, such as the target time; null: drcm has not
+    /// prepared the folder.</summary>
     public string? Note =>
         Lines is [var first, ..] && first.StartsWith(Header, StringComparison.Ordinal)
             ? first[Header.Length..].Trim()

@@ -141,7 +141,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     public async Task DiscardAsync(string folder)
     {
         var server = ServerOn(folder);
-        // Only the settings of a restore tell its server from the live one.
+        // Stop the server only if its settings have the header of a restore. Otherwise it may be the live one.
         if (server.Note is not null)
             await server.EndAsync();
         if (folder != OwnFolder || !IsRecorded)

@@ -9,6 +9,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Carries out the orders for a replica: to follow a primary, and to detach from it for a takeover. Before the
 /// replica follows, its data are kept, rewound or replaced by a base backup, as <see cref="RejoinRule"/>
 /// decides.</summary>
+/// <remarks>To detach is to stop receiving WAL, so that the end of the WAL (<c>Silent</c>) is final. A copy is a node's
+/// data. It is foreign if it lacks drcm's settings. It is stray (has left the history) if no promotion in the cluster
+/// log explains its timeline. A closed replica accepts no session until it gets more WAL. <c>hold</c> is maintenance
+/// mode, and <c>context.Memory</c> is the replica's state file.</remarks>
 internal sealed class FollowOrders(
     ReplicaContext context,
     LocalSession local,
@@ -92,8 +96,8 @@ internal sealed class FollowOrders(
     }
 
     /// <summary>Detaches the replica to find the end of its WAL. If the server fails, the administrator has to ask for
-    /// a base backup by removing the state file from the spool: it would not help against a wrong setting or a disk
-    /// that is not mounted. Data that have left the history are replaced in any case.</summary>
+    /// a base backup by removing the state file from the spool: a base backup would not help against a wrong setting or
+    /// a disk that is not mounted. Data that have left the history are replaced in any case.</summary>
     /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and needs a base backup.</returns>
     private async Task<WalEnd?> DetachAsync(Follow order, CancellationToken cancellationToken)
     {
@@ -176,7 +180,7 @@ internal sealed class FollowOrders(
             IsUnstarted = data.IsNew,
             IsForeign = data.IsForeign,
             IsRewound = own.Rewound.IsSet,
-            // A mark that cannot be read must not prevent a reinit.
+            // An unreadable marker file of an earlier rewind must not prevent a reinit.
             IsRewoundForOrder = demand is null && own.Rewound.IsFor(order.Entry),
             IsGivenUp = IsGivenUp(order),
             IsStray = stored.IsStray,
@@ -306,7 +310,8 @@ internal sealed class FollowOrders(
             hold.RefuseStart();
         if (Rejoin().IsForeign)
             RefuseIfDataAreMissing();
-        // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
+        // Unstarted data with a stored WAL position are a backup that somebody has restored: drcm clears that position
+        // before its own rewinds and base backups.
         if (Rejoin().IsNew && context.Memory.Stored.Known != default)
             context.Memory.ReplaceRestored();
         if (

@@ -8,6 +8,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Checks that the promotions in the log explain the history of this node's data (rule 9). Otherwise it marks
 /// the copy as stray, to be set aside and replaced. Timeline numbers are not enough: somebody may have promoted a
 /// replica, or started it as a primary, and then the next promotion of the log takes the same number.</summary>
+/// <remarks>A copy is a node's data, under a name by which the cluster log knows them. A stray copy counts in no
+/// takeover unless an operator chooses it. A silent (detached) replica receives no WAL. Data are set back if they have
+/// lost flushed WAL, for example to a snapshot. <c>Lineage</c> compares timelines with the logged promotions
+/// (<c>order.History</c>). The numbered rules are in docs/internals/postgres.md.</remarks>
 internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
 {
     private const string PrimaryHistoryQuery = """
@@ -37,7 +41,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     {
         if (order.History.IsEmpty || IsUnstarted || !File.Exists(context.Files.OwnSettings))
             return;
-        // In doubt, the copy may have been promoted in the history that the other node has given up (rule 8).
+        // In doubt: after a split brain of two nodes, drcm may have promoted this copy in log entries that were
+        // discarded (rule 8).
         if (!HasRunByHand && (Control.IsReplica || order.IsInDoubt))
             return;
         var timeline = TimelineFile.Newest(context.Files);

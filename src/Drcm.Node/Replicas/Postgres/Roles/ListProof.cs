@@ -7,8 +7,12 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Sets a primary's list of synchronous replicas (<c>synchronous_standby_names</c>), and proves with test
-/// commits that it is in force. Only then may a failover rely on the list (rule 3). PostgreSQL's processes read the
-/// setting one after the other, and <c>SHOW</c> and <c>pg_stat_replication</c> show it before commits wait.</summary>
+/// commits that it is in force. Only then may a failover rely on the list (rule 3 of docs/internals/postgres.md).
+/// PostgreSQL's processes read the setting one after the other, and <c>SHOW</c> and <c>pg_stat_replication</c> show it
+/// before commits wait.</summary>
+/// <remarks><c>pg_stat_replication</c> does not show how many replicas must confirm. So a marked list is set first:
+/// <c>FIRST k</c> with a dummy name in front, which raises all priorities above 1. The changes of priority show that
+/// each WAL sender has read the new setting.</remarks>
 internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);

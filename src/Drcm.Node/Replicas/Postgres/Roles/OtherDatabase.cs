@@ -9,6 +9,9 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Protects an unrelated database that is found in the data directory: refuses orders until an operator has
 /// agreed to its replacement. Its server keeps running, and its systemd unit stays as it is.</summary>
+/// <remarks>An order is what the cluster log demands of this server; its entry is its log index.
+/// <c>Agreement.NameOf</c> returns a fingerprint of the data, or null if there are no user data. A consent applies to
+/// one fingerprint. <c>Known</c> is the last WAL position that drcm has stored for this node's data.</remarks>
 internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
 {
     /// <summary>The data and the order of the last refusal, so that the primary is asked only once for each

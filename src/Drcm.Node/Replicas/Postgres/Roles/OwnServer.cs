@@ -9,6 +9,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>This node's PostgreSQL server, with the steps that all roles share: stopping it, and detaching it, which
 /// makes it a replica that receives no WAL.</summary>
+/// <remarks><c>hold</c> refuses starts and changes in maintenance mode. <c>Origin</c> checks that the promotions in the
+/// cluster log explain the timeline of the data, and that no WAL was lost. A closed replica accepts no session until it
+/// gets more WAL. <c>SyncList.Closed</c> is unrelated: it names a synchronous replica that does not exist, so a server
+/// that is promoted by hand acknowledges no commit.</remarks>
 internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold hold, WalArchive archive)
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
@@ -80,7 +84,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         CancellationToken cancellationToken
     )
     {
-        // Ending the administrator's stop early would make it one of drcm, which a start follows.
+        // In maintenance, leave the administrator's shutdown alone. If drcm completed it, drcm would restart the
+        // server.
         if (Server.Running is { IsStopping: true })
             hold.RefuseStart();
         if (Origin.HasRunByHand)
@@ -88,7 +93,7 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             hold.RefuseChange();
             context.Memory.SetRunByHand(true);
         }
-        // The server may have become a primary although an answer is missing.
+        // A promotion may have succeeded although drcm has received no answer to it.
         if (
             context.Memory.Stored.IsPromoting
             || Origin.LacksSignal

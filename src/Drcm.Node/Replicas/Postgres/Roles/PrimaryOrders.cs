@@ -8,6 +8,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Carries out the orders for a primary: to be promoted, to serve with a list of synchronous replicas, and to
 /// stop for a switchover.</summary>
+/// <remarks>An order is what the cluster log demands of this server; its entry is its log index. The list is
+/// <c>synchronous_standby_names</c>. It is proven, or in force, once a test commit has shown that PostgreSQL uses it.
+/// Only then may a failover rely on it. A closed replica accepts no session, and is promoted with <c>pg_ctl</c>.
+/// <c>context.Memory</c> is this node's state file for the database.</remarks>
 internal sealed class PrimaryOrders(
     ReplicaContext context,
     LocalSession local,
@@ -81,7 +85,8 @@ internal sealed class PrimaryOrders(
     public async Task SwitchOverAsync(DemoteForSwitchover order, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
-        // The replicas would report a locked login only at their next check.
+        // Refuse the switchover if drcm could not log in again. The replicas would report that only at their next
+        // check.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why)
             throw new DatabaseException(why);
         var switchover = new PrimarySwitchover(session, own.Running.Id, order.To)
@@ -130,7 +135,7 @@ internal sealed class PrimaryOrders(
         var since = await proof;
         state.ClearOrderProblems();
         _former.Forget();
-        // Failback waits for the proof of the list, and takes that report as complete.
+        // Check the archive's backlog first: a failback may begin with the first report that shows the list in force.
         await upkeep.Archive.CheckBacklogAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
         // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.

@@ -9,7 +9,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>The role and the WAL positions of a running server, as one poll finds them.</summary>
 /// <param name="End">End of the WAL on its disk; default: a replica that does not stream does not show it.</param>
-/// <param name="Known">End of a record on its disk, see <see cref="StoredReplica"/>.</param>
+/// <param name="Known">A WAL position that survives a crash. drcm stores it (<see cref="StoredReplica"/>) to notice if
+/// the data return to an older state.</param>
 /// <param name="IsStreaming">It receives WAL from the primary that it has to follow.</param>
 /// <param name="Replayed">End of the WAL that queries see.</param>
 /// <param name="PrimaryEnd">End of the WAL of the server that a replica receives from; null: it receives none.</param>
@@ -93,7 +94,8 @@ internal sealed record ServerFacts(
                 WalText.Position(primaryEnd)
             )
             : throw new DatabaseException("PostgreSQL changes its role");
-        // A crash drops a partly flushed record, and that must not look like data that were set back (rule 11).
+        // Known must not be inside a record: a crash drops a partly flushed one, which would look like a return to an
+        // older snapshot (rule 11 of docs/internals/postgres.md).
         return !isPrimary
             ? facts
             : facts with

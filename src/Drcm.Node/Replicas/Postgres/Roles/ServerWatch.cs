@@ -7,16 +7,16 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>The result of one poll of a server.</summary>
-/// <param name="Flushed">The synchronous replicas that have flushed the WAL up to where their list came into
-/// force.</param>
+/// <param name="Flushed">The synchronous replicas that have flushed the WAL up to the position from which commits are
+/// proven to wait for the present <c>synchronous_standby_names</c>.</param>
 internal sealed record ServerAnswer(ServerFacts Facts, ImmutableArray<string> Flushed);
 
 /// <summary>Polls the running server for reports, and notices when it hangs: it answers no query or no new session, or
-/// writes no WAL. An error is an answer.</summary>
+/// writes no WAL. A server that returns an error does not count as hung.</summary>
 internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 {
     /// <summary>Time without an answer after which a server counts as late; that is unusual even for a busy one. One
-    /// poll counts for this time at most, so it takes two.</summary>
+    /// poll counts for this time at most, so at least two polls must go unanswered.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>A server counts as late for this long after its answer, so that the status does not change with each
@@ -85,7 +85,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             return null;
         if (_probe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval)
             (_probe, _probedAt) = (ProbeAsync(server), context.Time.GetTimestamp());
-        // An answer that comes late is about an earlier order.
+        // A query left from an earlier poll may predate a change of role or primary, so its answer proves no streaming.
         var isNew = _poll is null or { IsCompleted: true };
         if (isNew)
             _poll = AskAsync(progress);
@@ -151,7 +151,8 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             if (_replicas.IsNew)
             {
                 _replicas.Doubt(flushed.ExceptBy(replicas.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
-                // The server drops the connection of a hung replica before that one notices.
+                // A replica that reports streaming but has no WAL sender counts as stalled: the server drops the
+                // connection of a hung replica before the replica notices.
                 var streaming = reports.Where(r => r.Receipt == StreamState.Streaming).Select(r => r.Copy);
                 _replicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }

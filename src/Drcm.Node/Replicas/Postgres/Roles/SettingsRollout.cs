@@ -9,6 +9,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Decides when the server of this node gets new PostgreSQL settings from cm.cfg: one replica first, and the
 /// others when it reports that they work. Each server tries them itself, so two that begin at once do no
 /// harm.</summary>
+/// <remarks>The lines are the settings and <c>pg_hba.conf</c> rules in cm.cfg; a digest identifies one version of them.
+/// A trial reloads the server with them and opens a new session; if that works, they are accepted. A limit is a setting
+/// such as <c>max_connections</c>, for which a replica needs at least its primary's value. The order <c>Serve</c> means
+/// that this server is the primary. <c>hold</c> is maintenance mode.</remarks>
 internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold hold)
 {
     /// <summary>How long a replica waits for each replica whose name sorts before its own, which may hang or be in
@@ -79,7 +83,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
         if (!hold.IsOn && (asked is not null || (wanted != file.Accepted && IsDue(order, others))))
         {
             refused = await _trial.RunAsync(wanted, session, cancellationToken);
-            // Otherwise the administrator's own files have the fault.
+            // If lines that were already accepted fail, the fault is in the administrator's own files.
             file.Refused = wanted == file.Accepted ? null : refused;
         }
         await UpdateReportAsync(session, cancellationToken);

@@ -5,6 +5,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>The state that the work on an order shares with the replica's reports: its progress, its problems, and a
 /// pending request of <c>drcm postgres reinit</c>.</summary>
+/// <remarks>An order is what the cluster log demands of this server, such as to follow a primary. It is retried until
+/// it succeeds. A replica answers a takeover by reporting the final end of its WAL.</remarks>
 /// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
 internal sealed class WorkState(TimeProvider time, Action progressed)
 {
@@ -67,8 +69,8 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     public string? FailedPromotion { get; set; }
 
     /// <summary>Completes when the primary has stopped in a switchover, or after a timeout. The report waits for that,
-    /// because the address leaves after it. A client whose connection the kernel has accepted would otherwise never
-    /// learn that the server has ended.</summary>
+    /// because the floating address moves after the report. A client whose connection the kernel has accepted would
+    /// otherwise never learn that the server has ended.</summary>
     public Task PortClosed { get; set; } = Task.CompletedTask;
 
     public PromotionFailure RecentPromotionFailure { get; } = new(time);

@@ -5,7 +5,7 @@ using Drcm.Node.Replicas.Postgres.Settings;
 namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Starts and stops the local PostgreSQL server. It always starts as a replica, because only a promotion in
-/// the replicated log may make it a primary (rule 1).</summary>
+/// the replicated log may make it a primary (rule 1 of docs/internals/postgres.md).</summary>
 internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice = null)
 {
     /// <summary>The most attempts of one start. Each may find another of the <see cref="ServerLimits"/> raised in the
@@ -46,8 +46,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     public Postmaster? Running => Postmaster.Of(files);
 
-    /// <summary>Starts the server as a replica, and waits until it accepts sessions or is a
-    /// <see cref="ClosedReplica"/>. <see cref="DatabaseSettings.Write"/> comes first.</summary>
+    /// <summary>Starts the server as a replica, and waits until it accepts sessions or needs more WAL to do so
+    /// (<see cref="ClosedReplica"/>). Call <see cref="DatabaseSettings.Write"/> first.</summary>
     /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => StartAsync([], cancellationToken);
 
@@ -67,13 +67,14 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         await AroundStart(() => StartWithNeedsAsync(settings, cancellationToken));
     }
 
-    /// <summary>Makes the folders and raises the limits without which the server does not start.</summary>
+    /// <summary>Makes the folders and raises the limits, such as <c>max_connections</c>, without which the server does
+    /// not start.</summary>
     private async Task StartWithNeedsAsync(string[] settings, CancellationToken cancellationToken)
     {
         var folders = new ServerFolders(files);
         folders.MakeLog();
         string[] raised = [];
-        // Finding out what a start needs takes longer than the start itself.
+        // Try the start first: checking the folders and limits takes longer than the start itself.
         var attempts = 0;
         while (await TryStartAsync([.. settings, .. raised], cancellationToken) is { } why)
         {

@@ -9,6 +9,9 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <summary>Writes <c>drcm.conf</c> in the data directory: the settings that drcm decides, such as
 /// <c>primary_conninfo</c> and the synchronous replicas. PostgreSQL reads it as its <c>config_file</c>. It includes the
 /// administrator's file, which stays as it is.</summary>
+/// <remarks>The closed list names only a replica that does not exist, so all commits wait. With the empty list
+/// (<c>IsNobody</c>), none waits. A copy's name is the <c>application_name</c> of its replica. The numbered rules are
+/// in docs/internals/postgres.md.</remarks>
 /// <param name="nodes">Addresses of the nodes that copy the data; null: none.</param>
 /// <param name="shared">Has the lines of cm.cfg; null: there are none.</param>
 /// <param name="tls">See <see cref="ReplicaContext.Tls"/>; null: nothing is demanded.</param>
@@ -62,7 +65,7 @@ internal sealed class DatabaseSettings(
     /// <exception cref="IOException">Not stored.</exception>
     public void WriteMarked(SyncList list) => Write(TextOf(list, $"FIRST {list.Needed} ({Mark}, {Names(list)})"));
 
-    /// <summary>Deletes drcm's configuration files. Without them, the data count as foreign.</summary>
+    /// <summary>Deletes drcm's configuration files. Without them, drcm no longer treats the data as its own.</summary>
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void Remove(DatabaseFiles files) =>
         files.Owner.Do(() =>

@@ -69,7 +69,7 @@ internal sealed class ReplicaComparison(ReplicaContext context)
                 + "give all nodes the same settings for the archive";
         var (there, here) = (await LinesAsync(other, cancellationToken), await LinesAsync(own, cancellationToken));
         string[] lacking = [.. there.Except(here, StringComparer.Ordinal)];
-        // The status can be read without a login.
+        // The lines go only to the log file, because the status can be read without a login.
         if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking))
             context.Notice(
                 $"{context.Database}: {context.Files.Access} lacks these lines of the primary: "

@@ -46,7 +46,8 @@ internal sealed class UserSlots(ReplicaContext context)
     public string? Problem { get; private set; }
 
     /// <summary>On a primary: makes logical consumers get only commits that all synchronous replicas have. The next
-    /// primary might lack other commits. Call it before proving that the list is in force.</summary>
+    /// primary might lack other commits. Call it before drcm verifies that commits wait for a new list of synchronous
+    /// replicas.</summary>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task ServeAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken) =>
         KeepAsync(
@@ -124,7 +125,8 @@ internal sealed class UserSlots(ReplicaContext context)
             _ = await session.AskAsync(Advance, cancellationToken, slot.Name, slot.Restart);
         if (slot.IsPhysical || own is not { FailsOver: true, IsSynced: false })
             return;
-        // This node was the primary. PostgreSQL copies no slot at all while the former one has that name.
+        // This slot is left from when this node was the primary. PostgreSQL synchronises no slot at all while a local
+        // one has the name of one on the primary.
         _ = await session.AskAsync("select pg_drop_replication_slot($1)", cancellationToken, slot.Name);
         context.Notice($"{context.Database}: the replication slot {slot.Name} is replaced by a copy of the primary's");
     }

@@ -113,7 +113,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             UserFiles.Copy(entry, path);
             RestrictKeys(entry, path);
         }
-        // What a link leads to is the administrator's.
+        // Do not rewrite files through symbolic links: their targets are the administrator's originals.
         var own = new EnumerationOptions
         {
             RecurseSubdirectories = true,

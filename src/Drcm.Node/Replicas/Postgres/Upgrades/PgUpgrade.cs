@@ -48,7 +48,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     /// <summary>Ends the program, which may have outlived a daemon, and then the server on the new data.</summary>
     public static async Task EndAsync(DatabaseFiles next, string work)
     {
-        // All that it calls works in its folder, except for the servers.
+        // pg_upgrade and its child processes have this working directory, except for the servers.
         while (ProcessStat.All().Where(p => p.IsAlive && IsUpgradeProcess(p.Id, work)).ToArray() is [_, ..] left)
         {
             foreach (var process in left)

@@ -13,6 +13,10 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <summary>Carries out this node's part of a major upgrade of PostgreSQL. It prepares an empty cluster while the
 /// database runs, and runs <c>pg_upgrade</c> on the stopped primary. An upgrade that fails, or that the replicated log
 /// does not accept, is undone. Thread-safe.</summary>
+/// <remarks>The note is the upgrade's state on disk. Its <c>After</c> is the log index of the promotion on which the
+/// upgrade is based; 0: the upgrade is undone. Its <c>Copy</c> names the upgraded data, and is empty until
+/// <c>pg_upgrade</c> may have changed the former data. An order is what the cluster log demands of this server. The
+/// numbered rules are in docs/internals/postgres.md.</remarks>
 /// <param name="dataLock">The lock on the data directory, which the orders of the log take too.</param>
 /// <param name="stoppedAfter">The last promotion, if the order to stop is the newest one and is done.</param>
 internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, Func<LogIndex?> stoppedAfter)
@@ -56,7 +60,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             var (files, role) = await cluster.MakeAsync(_end.Token);
             var program = new PgUpgrade(_files, files, places.Work, role);
             await program.CheckAsync(_end.Token);
-            // Without drcm's settings, the empty cluster counts as no copy.
+            // Without drcm's settings, the empty cluster cannot be mistaken for this node's data of the database.
             DatabaseSettings.Remove(files);
             _prepared = new Prepared(goal, files, program);
             var left = cluster.LeftOut().Select(name => $"{name} in {_files.Data} is not copied to the new version.");
@@ -80,7 +84,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                     throw new DatabaseException("the database is not stopped, or has had another primary");
                 if (!ControlFile.Of(_files).IsStoppedPrimary)
                     throw new DatabaseException("it has not stopped in order");
-                // Rule 7: somebody has put older data in their place since the stop.
+                // A checkpoint before the stored WAL position means that somebody has restored older data (rule 7).
                 if (ControlFile.Of(_files).Checkpoint < context.Memory.Stored.Known.Position)
                     throw new DatabaseException("its data are older than those with which it has served");
                 return await UpgradeAsync(prepared, note with { Copy = context.Memory.NewName() }, running.Token);
@@ -140,7 +144,8 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         _stateFile.Store(note);
         try
         {
-            // After a power cut, the missing file must not look like a start by hand (rule 9).
+            // Record a promotion in progress. After a power cut, the missing standby.signal would otherwise look like a
+            // promotion by hand (rule 9).
             context.Memory.Use(context.Memory.Stored.Used);
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
             NewCluster.WriteSettings(context, files);
@@ -221,7 +226,8 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         {
             if (Folders.All.Any(folder => folder.Path == note.Data))
                 await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
-            // After an undone pg_upgrade, its tables are those of the former version.
+            // Keep a new cluster that has user data, unless those are only the former version's tables from an undone
+            // pg_upgrade.
             if (note.After != 0 && Agreement.NameOf(_files with { Data = note.Data }) is not null)
                 context.Safety.SetAside(
                     context.Subject,

@@ -8,6 +8,10 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 /// archived, and a former primary archives nothing more. So each primary publishes its progress as an
 /// <see cref="ArchiveMark"/>, and the next primary queues the files from that mark on
 /// (docs/internals/postgres.md).</summary>
+/// <remarks>The queue is the set of <c>.ready</c> files in <c>archive_status</c>. A mark has the log index of its
+/// primary's promotion (<c>At</c>), the first file not known to be archived (<c>Waiting</c>), and how many files may
+/// have been archived since (<c>Unsure</c>). <c>Doubtful</c> is the last such file of the former primary. The archive
+/// may lack WAL before the timeline <c>GapBefore</c>. <c>History</c> lists the promotions.</remarks>
 internal sealed class WalArchive(ReplicaContext context)
 {
     /// <summary>How many files a primary that is cut off may have archived after its last mark: 1 GB with segments of

@@ -5,7 +5,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Decides whether a database may continue without commits that only lost nodes have, and words the advice for
 /// that. An operator accepts the loss with <c>accept-loss</c>, or by recovering the cluster. Base backups then replace
-/// all other copies (rule 7).</summary>
+/// all other copies (rule 7 of docs/internals/postgres.md).</summary>
+/// <remarks>Messages call commits "rows". A copy is a node's data. It is stray if no promotion in the cluster log
+/// explains its timeline, and set back if it has lost flushed WAL. A database is in doubt if the other of two nodes may
+/// have acknowledged commits alone. In a recovery, an operator makes the cluster continue without lost nodes.</remarks>
 internal static class AcceptedLoss
 {
     /// <summary>Decides an operator's <c>accept-loss</c>: the event, or why it is refused.</summary>

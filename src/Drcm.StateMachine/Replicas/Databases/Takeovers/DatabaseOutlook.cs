@@ -4,6 +4,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>The health of a replicated database, for status, metrics and alerts: which node is the primary, which could
 /// take over, and why the others could not.</summary>
+/// <remarks>Messages call commits "rows". A copy is a node's data; it is stray if no promotion in the cluster log
+/// explains its timeline. The list is <c>synchronous_standby_names</c>; <c>IsNobody</c> means that it is empty.
+/// <c>State.Successors</c> are the copies that may replace the primary. A silent replica has stopped receiving WAL for
+/// the takeover whose log index is its <c>Entry</c>.</remarks>
 /// <param name="Nodes">The nodes of the database, in order of preference.</param>
 /// <param name="IsDecidable">True if the other voters could still decide after the last primary's host has
 /// failed.</param>
@@ -62,7 +66,7 @@ public sealed record DatabaseOutlook(
                 .. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}",
             ];
             NodeId[] confirming = [.. others.Where(node => WhyNotConfirming(node) is null)];
-            // A list that is too short stays while it cannot become long enough.
+            // A list shorter than sync_copies stays until there are enough replicas, so commits may still complete.
             var listed = confirming.Count(node =>
                 View.Of(node) is not { } report || State.List.Copies.Contains(report.Copy)
             );

@@ -3,6 +3,10 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>What the leader knows about one database, apart from its record in the log.</summary>
+/// <remarks>A copy is a node's data, named by its <c>application_name</c>. <c>database.Last</c> is the newest
+/// promotion, and the successors are the copies that may replace that primary. D is the time after which a silent node
+/// is declared dead. The arbitrator is an outside address, usually the router, that shows which of two nodes is cut
+/// off. The numbered rules are in docs/internals/postgres.md.</remarks>
 public sealed record DatabaseView
 {
     /// <summary>The newest report of each node that the database is configured for, in order of preference: the home
@@ -32,7 +36,8 @@ public sealed record DatabaseView
     /// <summary>The database is in maintenance: no takeover begins.</summary>
     public bool IsMaintained { get; init; }
 
-    /// <summary>Of two nodes without a witness, the leader continues alone (T1 to T6).</summary>
+    /// <summary>In a cluster of two voters, the leader continues without its peer (rules T1 to T6 of
+    /// docs/internals/ownership.md).</summary>
     public bool IsAlone { get; init; }
 
     /// <summary>The leader has watched its peer without a gap since both last voted (rule 8). A restart, a pause, and
