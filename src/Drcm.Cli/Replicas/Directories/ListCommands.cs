@@ -2,6 +2,9 @@ namespace Drcm.Cli.Replicas.Directories;
 
 /// <summary><c>drcm sync begin</c> and <c>end</c>: a script of <c>file_system_sync</c> asks whether it may push, and
 /// reports that its push is complete. Answers are lines <c>key=value</c>.</summary>
+/// <remarks>These scripts run from cron, and copy (push) a list of directories to the other node with rsync. They ask
+/// first, so that a passive node cannot overwrite the active one. The fencing token from <c>begin</c> lets <c>end</c>
+/// detect that the active node has changed meanwhile.</remarks>
 internal static class ListCommands
 {
     public static Command Begin() =>

@@ -4,8 +4,9 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.Directories;
 
-/// <summary><c>drcm sync</c>: replicated directories, and permission to push for the scripts in
-/// <c>file_system_sync</c>.</summary>
+/// <summary><c>drcm sync</c>: shows and starts pushes, the rsync runs that copy a directory from its active node (the
+/// owner) to the nodes that may take over. Each directory is a row of <c>[CM_REPLICATION]</c> in cm.cfg. <c>begin</c>
+/// and <c>end</c> serve the cron scripts in <c>file_system_sync</c>, which run rsync themselves.</summary>
 internal static class SyncCommand
 {
     public static Command Create() =>

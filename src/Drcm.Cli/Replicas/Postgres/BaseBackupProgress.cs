@@ -6,6 +6,8 @@ namespace Drcm.Cli.Replicas.Postgres;
 
 /// <summary>Shows the progress of the base backups after <c>drcm postgres init</c>. Polls the status until every node
 /// that answered during planning has the data.</summary>
+/// <remarks><c>IsAwaited</c> marks a synchronous replica; a remote replica never becomes one. <c>Copied</c> is the
+/// percentage of a running base backup. The cluster withdraws the initialisation if the first primary fails.</remarks>
 internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan, TextWriter output)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);

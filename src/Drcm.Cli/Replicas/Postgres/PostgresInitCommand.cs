@@ -40,6 +40,8 @@ internal static class PostgresInitCommand
                 else if (plan.WhyNot.IsEmpty)
                     foreach (var warning in PostgresPlanText.Warnings(plan))
                         Console.Error.WriteLine($"drcm: warning: {warning}");
+                // The confirmation, or --yes, is also the consent to replace the databases that other nodes have. Those
+                // nodes keep their data until they receive it.
                 foreach (
                     var host in plan.Others.Where(o => plan.WhyNot.IsEmpty && o.DataName.Length > 0 && !o.IsReplica)
                 )

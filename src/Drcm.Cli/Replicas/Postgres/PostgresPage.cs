@@ -4,7 +4,9 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>What <c>drcm postgres status</c> prints.</summary>
+/// <summary>Renders the text of <c>drcm postgres status</c>: each database's primary, the synchronous (awaited)
+/// replicas, and a table of all nodes' servers (copies). A slot here is a cluster resource, not a replication
+/// slot.</summary>
 internal static class PostgresPage
 {
     /// <summary>Renders the given databases, and a line for each database that is stopped.</summary>

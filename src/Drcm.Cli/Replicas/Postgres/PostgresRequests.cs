@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary>The requests of <c>drcm postgres</c> that the receiving node carries out itself.</summary>
+/// <summary>Requests that <c>drcm postgres init</c> and <c>restart</c> send to a node's daemon, which carries them out
+/// for its own server. <c>name</c> is the database's name in cm.cfg.</summary>
 internal static class PostgresRequests
 {
     /// <summary>What <see cref="InitPostgresAsync"/> would do. The daemon asks the other nodes.</summary>

@@ -2,7 +2,8 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres upgrade</c>: checks all nodes, shows the plan, asks, and upgrades.</summary>
+/// <summary><c>drcm postgres upgrade</c>: checks all nodes, shows the plan, asks, and has the daemon upgrade a
+/// replicated database to a new major version of PostgreSQL.</summary>
 internal static class PostgresUpgradeCommand
 {
     public static Command Create()

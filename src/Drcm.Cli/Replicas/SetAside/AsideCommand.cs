@@ -5,7 +5,9 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.SetAside;
 
-/// <summary><c>drcm aside</c>: lists and removes the data that nodes have set aside.</summary>
+/// <summary><c>drcm aside</c>: lists and removes the data that nodes have set aside. Before replication overwrites
+/// files or a database that may exist nowhere else, drcm moves them to a separate folder. They use disk space there, so
+/// the operator needs a way to find and delete them.</summary>
 internal static class AsideCommand
 {
     public static Command Create() =>

@@ -3,6 +3,8 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>Finds this host's servers of one database product, such as PostgreSQL, and creates their drivers.</summary>
+/// <remarks>It keeps <c>LocalReplica</c>, the control loop of a database, independent of the product. A driver starts,
+/// stops and promotes one server. <c>row</c> is the database's line in cm.cfg.</remarks>
 internal interface IDatabaseServers
 {
     /// <summary>Finds the server of a configured database, and returns a driver for it.</summary>

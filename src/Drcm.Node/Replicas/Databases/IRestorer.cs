@@ -5,6 +5,8 @@ namespace Drcm.Node.Replicas.Databases;
 /// <summary>This node's part in a point-in-time restore. It restores into a separate folder, and leaves the live data
 /// as they are. One job uses it at a time. Each method throws <see cref="ReplicaException"/> or
 /// <see cref="IOException"/> with the remedy.</summary>
+/// <remarks><c>drcm postgres restore</c> drives these steps, so that the operator can inspect the result before it
+/// replaces the database. A copy name identifies one node's data in the cluster log.</remarks>
 internal interface IRestorer
 {
     /// <summary>The folder into which drcm restores backups.</summary>

@@ -3,6 +3,8 @@ namespace Drcm.Node.Replicas.Databases;
 /// <summary>This node's part in a major upgrade. The new version gets its own data directory, which is used once the
 /// database's row in cm.cfg names it. Each method throws <see cref="ReplicaException"/> or <see cref="IOException"/>
 /// with the remedy.</summary>
+/// <remarks><c>drcm postgres upgrade</c> drives these steps. A promotion is the entry in the cluster log that allows
+/// one start as a primary. A copy name identifies one node's data in that log.</remarks>
 internal interface IUpgrader
 {
     /// <summary>Throws if the database cannot be upgraded. Changes nothing.</summary>

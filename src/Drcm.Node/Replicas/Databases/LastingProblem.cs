@@ -1,7 +1,8 @@
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>Debounces a problem: reports it only after it has lasted for <see cref="Timeout"/>. During a takeover,
-/// connections fail and are retried, which should alarm nobody.</summary>
+/// <summary>Debounces a problem of this node's database server for <c>LocalReplica</c>, which polls it: reports it only
+/// after it has lasted for <see cref="Timeout"/>. During a takeover, connections fail and are retried, which should
+/// alarm nobody.</summary>
 internal sealed class LastingProblem(TimeProvider time)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);

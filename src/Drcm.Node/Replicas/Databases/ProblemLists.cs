@@ -2,7 +2,8 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>Queries on a list of problems that has the most urgent one first.</summary>
+/// <summary>Condenses the problems of this node's database server, listed most urgent first, for its reports: into
+/// their combined consequences (effects), or into one text that fits an entry of the cluster log.</summary>
 internal static class ProblemLists
 {
     public static ProblemEffects AllEffects(this IEnumerable<ReplicaProblem> problems) =>

@@ -1,6 +1,8 @@
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>Something that is wrong with this node's replica of a database.</summary>
+/// <summary>Something that is wrong with this node's replica of a database. The status shows its text, and its effects
+/// feed decisions such as the choice of a switchover target. An order is the role that the cluster log assigns to the
+/// server, such as following a primary.</summary>
 /// <param name="Text">A clause with the place and the remedy. It is only for people; code reads the effects.</param>
 internal sealed record ReplicaProblem(ProblemCode Code, ProblemEffects Effects, string Text)
 {

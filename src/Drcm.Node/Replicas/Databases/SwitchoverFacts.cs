@@ -7,7 +7,8 @@ using Drcm.StateMachine.State.Rules;
 namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>The part of the cluster state from which <see cref="SwitchoverHooks"/> decides when to run a database's
-/// switchover hooks.</summary>
+/// switchover hooks. These are the administrator's commands <c>before_move</c> and <c>after_move</c>, which typically
+/// pause a connection pooler and resume it once the new primary is reachable.</summary>
 /// <param name="Row">The database's current configuration.</param>
 /// <param name="Last">The newest promotion.</param>
 /// <param name="IsReachable">The database and the addresses of its group have started on the promoted node.</param>

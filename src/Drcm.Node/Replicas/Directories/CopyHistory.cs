@@ -8,6 +8,8 @@ namespace Drcm.Node.Replicas.Directories;
 /// <summary>Stores the lineage of each replicated directory or list on this node: which owners' changes the local copy
 /// contains. A push compares lineages, so that stale data do not overwrite newer data. Each lineage is a small file in
 /// <c>spool_dir/copies</c>, flushed before it counts. Thread-safe.</summary>
+/// <remarks>A push is an rsync run from the active node (the owner). Each ownership has a fencing token, and a lineage
+/// is a sequence of them. A list is a set of directories that a cron script pushes.</remarks>
 internal sealed class CopyHistory(string spoolDir)
 {
     public const string DirectoryName = "copies";

@@ -4,8 +4,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Checks whether a directory can be the source or the target of a push. A missing mount looks like an empty
-/// directory, and pushing that would empty the other side.</summary>
+/// <summary>Checks whether a directory can be the source or the target of a push, the rsync run that replicates it to
+/// another node. Each method returns the reason for a refusal, or null. A missing mount looks like an empty directory,
+/// and pushing that would empty the other side.</summary>
 internal static class DirectoryCheck
 {
     public static string? WhyNotSource(ReplicationDefinition row)

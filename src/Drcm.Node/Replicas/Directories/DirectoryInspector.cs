@@ -8,6 +8,8 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Inspects a replicated directory: its identity, its mounts, whether it is empty, and what its file system
 /// supports. Also flushes that file system.</summary>
+/// <remarks>drcm records what each push (an rsync run between nodes) has brought. These facts show whether such a
+/// record still describes the directory; a stale one could let a push destroy files that exist only here.</remarks>
 internal static partial class DirectoryInspector
 {
     /// <summary>Reads the facts that later show whether the directory was replaced or mounted again.</summary>

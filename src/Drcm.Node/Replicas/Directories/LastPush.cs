@@ -3,9 +3,9 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The final push of the <c>file_system_sync</c> lists of a pair of nodes before a planned move. It runs once,
-/// and all resources that move wait for it.</summary>
-/// <param name="token">Token under which this node has owned the resources.</param>
+/// <summary>Tracks the final run of the rsync scripts in <c>file_system_sync</c> before a planned move, which gives the
+/// other node the newest files. <c>Replicator</c> starts it once, and all resources that move wait for it.</summary>
+/// <param name="token">The fencing token under which this node has owned the resources.</param>
 internal sealed class LastPush(LogIndex token)
 {
     public LogIndex Token => token;

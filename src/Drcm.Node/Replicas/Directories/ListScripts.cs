@@ -6,9 +6,10 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Runs <c>file_system_sync/sync_LIST.sh</c> for the last push before a planned move. As with cron, the script
-/// runs as the user whose crontab contains it. Its processes belong to a resource that moves, and end with that
-/// resource (O17).</summary>
+/// <summary>Runs <c>file_system_sync/sync_LIST.sh</c>, which copies (pushes) a list of directories to the other node.
+/// <c>Replicator</c> calls it before a planned move, so that the changes since the last cron run arrive too. The script
+/// runs as the user whose crontab contains it. Its processes end with the resource that moves (<c>follows</c>), so that
+/// a former owner cannot overwrite the new owner's files.</summary>
 internal sealed class ListScripts(
     NodeId self,
     string configurationDirectory,

@@ -4,6 +4,10 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>The request that a pushing node sends to the receiver before and after a push of a replicated directory,
 /// over the TLS connections of the cluster log.</summary>
+/// <remarks>A push is an rsync run; asking first lets the receiver refuse a former owner or stale data. A row is a line
+/// of <c>[CM_REPLICATION]</c>, and a list is the set of directories of a cron script. The fencing token identifies one
+/// ownership, and a lineage lists the tokens whose changes a directory has. The feature level rises once all nodes are
+/// upgraded.</remarks>
 /// <param name="Name">Name of the row or list.</param>
 /// <param name="Token">Token under which the asking node writes.</param>
 /// <param name="Lineage">Lineage of the asking node's copy.</param>

@@ -5,7 +5,8 @@ using Drcm.Node.Host.Clock;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Metrics of pushes, read at each scrape. A row and target without a push since the daemon's start have no
+/// <summary>Metrics of pushes, the rsync runs that replicate directories, so that monitoring can detect failures and
+/// stale copies. They are read at each scrape. A directory and target without a push since the daemon's start have no
 /// series.</summary>
 internal sealed class PushMeter : IDisposable
 {

@@ -8,12 +8,14 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The receiving side of directory replication. It allows a push only if its own cluster state shows the
-/// sender as the owner, and the lineages show that no local changes are lost (unless an operator overwrites them). It
-/// records each complete push, and also sends this node's own requests to other receivers.</summary>
-/// <remarks>A lineage is the list of the ownerships whose changes a directory has. The data are a row of
-/// <c>[CM_REPLICATION]</c>, or a list of the <c>sync_*.sh</c> scripts. A gate is a lock file that rsync holds, so that
-/// a new owner can end the push. An answer is judged if the receiver has decided what to set aside.</remarks>
+/// <summary>The receiving side of directory replication. It allows a push (an incoming rsync run) only if its own
+/// cluster state shows the sender as the owner, and the lineages show that no local changes are lost (unless an
+/// operator overwrites them). It records each complete push, and also sends this node's own requests to other
+/// receivers.</summary>
+/// <remarks>A lineage is the list of the ownerships whose changes a directory has, each identified by its fencing
+/// token. The data are a row of <c>[CM_REPLICATION]</c>, or a list of the <c>sync_*.sh</c> scripts. A gate is a lock
+/// file that rsync holds, so that a new owner can end the push. An answer is judged if the receiver has decided what to
+/// set aside.</remarks>
 internal sealed class PushReceiver
 {
     private static readonly PeerCall<PeerQuestion, PeerAnswer> Call = new(

@@ -17,7 +17,8 @@ internal enum PushOutcome
     Ended,
 }
 
-/// <summary>Result of one push to one node.</summary>
+/// <summary>Result of one push, the rsync run that replicates a directory to one node, for <c>drcm sync</c>, the
+/// metrics and the cluster log. <c>Token</c> is the fencing token under which the sender owned the directory.</summary>
 /// <param name="At">Wall clock time of its end, for people.</param>
 internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome, string Detail, DateTimeOffset At)
 {
@@ -29,7 +30,7 @@ internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome
 }
 
 /// <summary>Options of one push.</summary>
-/// <param name="Limit">A timeout shorter than that of the row; null: the row's.</param>
+/// <param name="Limit">A timeout shorter than the directory's in cm.cfg; null: that one.</param>
 /// <param name="IsDryRun">Nothing is changed.</param>
 /// <param name="IsOverwriting">Replaces changes that only the other node has; they are set aside.</param>
 /// <param name="IsHandover">This is the last push before an orderly handover.</param>

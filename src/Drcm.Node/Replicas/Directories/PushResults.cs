@@ -6,6 +6,8 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Results of this node's pushes: the newest to each node, counters for the metrics, and which results the log
 /// does not have yet. Thread-safe.</summary>
+/// <remarks>A push is an rsync run that replicates a directory. Pushes repeat on a schedule, so <c>Replicator</c>
+/// reports only changes to the cluster log. The token changes with each new ownership of the directory.</remarks>
 internal sealed class PushResults
 {
     private readonly ConcurrentDictionary<(string Name, NodeId To), PushResult> _newest = new();
@@ -32,7 +34,7 @@ internal sealed class PushResults
     public void ForgetReported(string name, NodeId to) => _reported.TryRemove((name, to), out _);
 
     /// <summary>Records the result of a push.</summary>
-    /// <param name="epoch">Epoch of the receiving node.</param>
+    /// <param name="epoch">Changes each time the receiving node comes up.</param>
     /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or
     /// since the other node came up; a failure with a new reason; a new warning; and the last one of a
     /// handover.</returns>

@@ -5,8 +5,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The push schedule of one row of <c>[CM_REPLICATION]</c>: when the last push to each node began, and whether
-/// the next one is due. Thread-safe.</summary>
+/// <summary>Tells <c>Replicator</c> when the next rsync run (push) of one directory to each node is due. The
+/// directory's row of <c>[CM_REPLICATION]</c> in cm.cfg sets the interval. A push is due at once if the ownership
+/// (<c>token</c>) is new, or the target has come up again (<c>epoch</c>). Thread-safe.</summary>
 internal sealed class PushSchedule
 {
     /// <summary>Delay before a refused push is retried. Such a push transferred nothing, so an early retry costs

@@ -6,9 +6,11 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Pushes the directory of one row of <c>[CM_REPLICATION]</c> to one node: asks that node for permission, runs
-/// rsync, and reports the completion to that node. The rsync process belongs to the resource that the row follows: the
-/// stop of that resource, the end of the lease and the guard all kill it (O17).</summary>
+/// <summary>Copies (pushes) one directory, configured by a row of <c>[CM_REPLICATION]</c> in cm.cfg, to a node that may
+/// need it after a failover. <c>Replicator</c> calls it on the owner of the resource that the row follows. It asks the
+/// receiver for permission, runs rsync, and reports the completion. A former owner must not overwrite newer files, so
+/// rsync is killed when that resource stops or the node's lease ends, or by a watchdog process if the daemon hangs. The
+/// fencing token identifies this ownership; the lineage lists the tokens whose changes the directory has.</summary>
 internal sealed class Pusher(
     NodeId self,
     CopyHistory copies,
@@ -113,6 +115,8 @@ internal sealed class Pusher(
                 $"the files were copied, but {to.Id} could not record it: {recorded.WhyNot}"
             );
         BestEffort.Do(() => copies.Records.Change(place, record => record.Pushed()));
+        // Aside is the receiver's folder for replaced files. A receiver of an earlier release does not name one
+        // (IsJudged is false), so this node has chosen it.
         var aside = recorded.IsJudged ? recorded.Aside : Path.GetDirectoryName(permission.Aside);
         return string.IsNullOrEmpty(aside)
             ? ending

@@ -11,7 +11,9 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>Answers to <c>drcm sync</c>, and findings for the status.</content>
+/// <content>Answers to <c>drcm sync</c>, and findings for the status, so that operators can see and start pushes. A
+/// push is an rsync run of one directory, which a row of <c>[CM_REPLICATION]</c> configures. Only the owner of the
+/// resource that the row follows may push; <c>side</c> has that node and its fencing token.</content>
 internal sealed partial class Replicator
 {
     private const int RefusedCode = 1;

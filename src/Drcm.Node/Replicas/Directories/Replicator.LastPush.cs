@@ -9,7 +9,9 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <content>When a pair moves a service in an orderly way, the scripts of its replication lists push once more, after
 /// the service has stopped here and before it starts there. Cron alone would push too late: the newest changes would
-/// stay on this node, and the other node could not push over them.</content>
+/// stay on this node, and the other node could not push over them. A list is a set of directories that one script
+/// copies (pushes) with rsync. The fencing token identifies this node's ownership, and a revoked slot is a resource
+/// that it has to stop.</content>
 internal sealed partial class Replicator
 {
     /// <summary>Timeout of the last push, during which the service is down. Equals the default <c>handover</c> of a

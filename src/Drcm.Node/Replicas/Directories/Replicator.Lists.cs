@@ -8,9 +8,10 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>The lists of the scripts in <c>file_system_sync</c>. The scripts push by themselves, but only if this node
-/// allows it. The same rules as for rows apply. A list follows all exclusive resources whose home is the primary node
-/// and whose backup is the backup node.</content>
+/// <content>Answers the cron scripts in <c>file_system_sync</c>, each of which copies (pushes) a list of directories
+/// with rsync. They ask first, so that only the active node pushes, under its current fencing token. A gate is a lock
+/// file that a push holds; closing it ends that push. A list follows all exclusive resources whose home is the primary
+/// node and whose backup is the backup node.</content>
 internal sealed partial class Replicator
 {
     /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>

@@ -6,7 +6,10 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>What happens before the followed resource starts here, and when it stops in an orderly way.</content>
+/// <content>Hooks for the start and the planned stop of a resource that has replicated directories (rows of
+/// <c>[CM_REPLICATION]</c> that follow it). Before the start, incoming rsync runs (pushes) end, so that they cannot
+/// overwrite new writes. After the stop, a last push gives the next owner the newest files. The fencing token
+/// identifies one ownership.</content>
 internal sealed partial class Replicator
 {
     /// <summary>Prepares the start of a resource: ends all incoming pushes of its directories, and records on disk that

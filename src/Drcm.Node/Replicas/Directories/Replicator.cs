@@ -16,6 +16,9 @@ namespace Drcm.Node.Replicas.Directories;
 /// pushes the directory to the other nodes: on a schedule, before a planned move, and when an operator asks. Only one
 /// push of a row runs at a time. Each push ends with the lease, to the millisecond, and with the ownership.
 /// Thread-safe.</summary>
+/// <remarks>This gives a node recent files after a failover, without a shared disk. A row is a line of that section of
+/// cm.cfg; a list is a set of directories that a cron script pushes. The lease is the node's time-limited permission to
+/// act as an owner. The fencing token identifies one ownership.</remarks>
 internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 {
     /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a

@@ -13,6 +13,9 @@ internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning
 /// <summary>Runs rsync for one push that the receiver has allowed. Where needed, further runs measure the space for
 /// replaced files, repeat the push without ACLs or attributes that the receiver refuses, and set aside the files that
 /// only the receiver has.</summary>
+/// <remarks><c>Pusher</c> uses it to copy (push) the directory that <c>row</c> configures to another node. If the
+/// receiver may have changes of its own, <c>permission.Aside</c> names a folder there that keeps the replaced
+/// files.</remarks>
 /// <param name="limit">Time for all runs together.</param>
 /// <param name="rsync">Runs a command line with a timeout.</param>
 internal sealed class Transfer(

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.Node.Replicas.Drbd;
 
-/// <summary>Runs <c>drbdsetup</c> and <c>drbdadm</c>.</summary>
+/// <summary>Runs <c>drbdsetup</c> and <c>drbdadm</c> with timeouts, for the daemon's monitoring of DRBD resources and
+/// for the <c>drcm drbd</c> commands.</summary>
 internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
 {
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);

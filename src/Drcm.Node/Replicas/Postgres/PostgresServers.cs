@@ -7,7 +7,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Gives each row of <c>[CM_POSTGRES]</c> its <see cref="PostgresDriver"/>.</summary>
+/// <summary>Creates the <see cref="PostgresDriver"/>, which controls the local server, for each database (a row of
+/// <c>[CM_POSTGRES]</c> in cm.cfg). If the database is not initialised (<c>hasBegun</c>), it first clears what an
+/// earlier <c>drcm postgres init</c> has left on this node.</summary>
 /// <param name="contextOf">Finds the files of a row on this node.</param>
 internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken, Task<ReplicaContext>> contextOf)
     : IDatabaseServers

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>What becomes of a replica's data when drcm rewinds or replaces them, and why.</summary>
+/// <summary>What becomes of a replica's data when drcm rewinds or replaces them, and why. The node uses it to keep or
+/// delete the old files, which may have the only copy of an acknowledged commit.</summary>
 /// <param name="Why">A clause for events and the status: the reason or the evidence.</param>
 public sealed record FormerData(DataFate Fate, string Why)
 {

@@ -4,6 +4,9 @@ namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>Predicts a replica's reports, for forecasts. The predicted replica obeys each order at once, and has all
 /// commits unless its base backup is still running.</summary>
+/// <remarks>A forecast, as for <c>--dry-run</c>, runs the leader's decisions without touching a server. An order is the
+/// role that the cluster log assigns to a server. <c>IsSilent</c> means that replication has stopped for a takeover,
+/// <c>Copied</c> is the progress of a base backup, and <c>Last</c> is the newest promotion.</remarks>
 public static class PredictedReplica
 {
     /// <summary>A WAL position beyond every real one.</summary>

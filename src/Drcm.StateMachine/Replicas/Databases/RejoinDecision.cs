@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>The answer of <see cref="RejoinRule"/>: what a node does next with the data of its replica.</summary>
+/// <summary>The answer of <see cref="RejoinRule"/>: what a node does next with the data of its replica, so that it can
+/// follow the present primary, for example after a failover.</summary>
 /// <param name="Former">For a rewind or a replacement: what becomes of the present data.</param>
 /// <param name="Reason">For a replacement: its cause.</param>
 public sealed record RejoinDecision(RejoinStep Step, FormerData? Former = null, ReplaceReason? Reason = null);
@@ -9,7 +10,7 @@ public sealed record RejoinDecision(RejoinStep Step, FormerData? Former = null, 
 /// </summary>
 public enum RejoinStep
 {
-    /// <summary>Find out whether foreign data are a replica of the primary.</summary>
+    /// <summary>Find out whether data that drcm has not set up are a replica of the primary.</summary>
     Identify,
 
     /// <summary>Run the server as a replica that receives nothing, and read the end of its WAL.</summary>
@@ -46,10 +47,10 @@ public enum ReplaceReason
     /// <summary>The primary has removed WAL that the replica needs.</summary>
     WalRemoved,
 
-    /// <summary>See <see cref="RejoinFacts.IsDamaged"/>.</summary>
+    /// <summary>An interrupted rewind or exchange has left data that do not start.</summary>
     Damaged,
 
-    /// <summary>See <see cref="RejoinFacts.IsGivenUp"/>.</summary>
+    /// <summary>The data predate a restore or a forced failover, or have left the cluster's history.</summary>
     GivenUp,
 
     /// <summary>The data are no replica of this database.</summary>

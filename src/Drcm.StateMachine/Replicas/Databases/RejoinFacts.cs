@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>What a node knows about the data of a replica that is to follow a primary. It is the input of
-/// <see cref="RejoinRule"/>.</summary>
+/// <see cref="RejoinRule"/>, which chooses between keeping the data, <c>pg_rewind</c> and a base backup.</summary>
 public sealed record RejoinFacts
 {
     /// <summary>An event that demands a base backup, whatever the files show; null: there is none.</summary>
@@ -24,14 +24,14 @@ public sealed record RejoinFacts
     /// <summary>The data were rewound, and their server has accepted no session since.</summary>
     public bool IsRewound { get; init; }
 
-    /// <summary>The rewind was made for the promotion that the order names.</summary>
+    /// <summary>The rewind was made for the promotion of the primary that is to be followed.</summary>
     public bool IsRewoundForOrder { get; init; }
 
     /// <summary>The data count for nothing: an operator has given up commits that they may have, or they have left the
     /// history and no operator has chosen them.</summary>
     public bool IsGivenUp { get; init; }
 
-    /// <summary>The data have a history that the promotions in the replicated log do not explain (rule 9).</summary>
+    /// <summary>The data have a history that the promotions in the replicated log do not explain.</summary>
     public bool IsStray { get; init; }
 
     /// <summary>Somebody has run the data as a primary.</summary>

@@ -4,6 +4,9 @@ namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>The rule that decides whether a replica keeps its data, is rewound, or is replaced by a base backup.
 /// The daemon and the simulation both call it. The numbered rules are in docs/internals/postgres.md.</summary>
+/// <remarks>It runs before a node follows a primary; <c>order</c> names that primary and all promotions so far. Data
+/// that may have the only copy of a commit are kept for the operator (set aside); retired data stay for some days.
+/// Foreign data were not set up by drcm. Stray data have a history that the promotions do not explain.</remarks>
 public static class RejoinRule
 {
     private static readonly FormerData NoReplica = FormerData.Kept("they were no copy of this database");

@@ -4,6 +4,10 @@ namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>Derives what a node's database server has to do (follow, detach, promote, serve, switch over or stop) from
 /// the replicated state. Pure: the same state and report give the same order.</summary>
+/// <remarks>Each node's control loop calls it, so the leader steers servers only through the cluster log. <c>Last</c>
+/// is the newest promotion, which allows one start as a primary; <c>Used</c> is the newest that this node has used.
+/// <c>Copy</c> names a node's data, and <c>List</c> the synchronous replicas. To detach is to end replication for a
+/// failover. The numbered rules are in docs/internals/postgres.md.</remarks>
 public static class ReplicaOrders
 {
     /// <param name="database">Null: cm.cfg no longer has it. While a new database is configured and the log has no

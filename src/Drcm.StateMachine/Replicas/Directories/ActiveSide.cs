@@ -2,8 +2,10 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>The node that writes to a directory now, and may push it. The log determines it, so all nodes come to the
-/// same result sooner or later. A token has one owner, so there is one direction for each token.</summary>
+/// <summary>The node that writes to a replicated directory now, and so may copy (push) it to others with rsync. Sender
+/// and receiver both derive it from the cluster log, so that a passive node cannot overwrite the active one. A fencing
+/// token identifies one ownership, so there is one direction for each token. A slot is a resource with its home node;
+/// it is revoked while its owner has to stop it.</summary>
 /// <param name="Node">Null: no node, for the reason in <paramref name="WhyNobody"/>.</param>
 /// <param name="Token">Token under which the node writes.</param>
 /// <param name="WhyNobody">One sentence.</param>

@@ -24,6 +24,10 @@ public enum CopyVerdict
 
 /// <summary>Decides whether a push (an rsync of a replicated directory) has to set aside the files that it deletes or
 /// overwrites. It has to, unless the receiving copy is shown to be an older state of the source.</summary>
+/// <remarks>The receiver calls it, so that changes which a failover has left there are moved to a separate folder
+/// instead of lost. A fencing token identifies one ownership, and a lineage lists those whose changes a copy has. A run
+/// is a period in which one node wrote. <c>AtMost</c> is the newest version that the receiver's files may
+/// have.</remarks>
 public static class AsideRule
 {
     /// <summary>Part of the name of each folder with files that were set aside.</summary>

@@ -1,7 +1,8 @@
 namespace Drcm.StateMachine.Replicas.Directories;
 
 /// <summary>The history of a node's copy of a directory: the fencing tokens under which it was written, oldest first. A
-/// token has one owner, so two copies with the same newest token have the same past.</summary>
+/// token has one owner, so two copies with the same newest token have the same past. <c>CopyRule</c> compares two
+/// lineages before each rsync, so that a stale copy does not overwrite a newer one.</summary>
 public sealed class CopyLineage
 {
     /// <summary>Number of tokens kept; an older copy is refused instead of overwritten.</summary>

@@ -3,6 +3,8 @@ namespace Drcm.StateMachine.Replicas.Directories;
 /// <summary>Decides whether one node's copy of a directory may overwrite another: only if its history includes that of
 /// the other copy. So a node that lacks the changes of an owner never overwrites them. Changes after the last complete
 /// push are unknown.</summary>
+/// <remarks>The receiver checks it before each push (rsync run). A history lists fencing tokens, one for each period in
+/// which a node was the directory's active writer (its owner).</remarks>
 public static class CopyRule
 {
     /// <param name="source">History of the pushing node's copy, including its present token.</param>

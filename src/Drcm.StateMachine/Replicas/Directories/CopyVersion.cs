@@ -1,7 +1,9 @@
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>The state of a replicated directory that one push carries.</summary>
-/// <param name="Run">Unique name of a period in which one node wrote: one token, one boot, one file system.</param>
+/// <summary>Identifies the state of a replicated directory that one push (rsync run) carries. The receiver compares
+/// versions to tell whether its files are merely older than the sender's. If not, it keeps (sets aside) the files that
+/// rsync replaces.</summary>
+/// <param name="Run">Unique name of a period in which one node wrote: one ownership, one boot, one file system.</param>
 /// <param name="Serial">Counts the pushes of that run.</param>
 public sealed record CopyVersion(string Run, long Serial)
 {

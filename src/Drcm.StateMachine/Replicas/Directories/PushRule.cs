@@ -2,7 +2,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>Decides which node may push which directory to which node, from the log and the lease.</summary>
+/// <summary>Decides which node may copy (push) a replicated directory to which node. Sender and receiver both check it,
+/// so that a former owner cannot overwrite the new one's files. <c>side</c> is the owner according to the cluster log,
+/// with its fencing token. The lease is the node's time-limited permission to act as an owner.</summary>
 public static class PushRule
 {
     /// <summary>Why this node may not push now.</summary>
@@ -31,7 +33,7 @@ public static class PushRule
         return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
     }
 
-    /// <summary>The other nodes that may own the resource and are up, in the order of the file.</summary>
+    /// <summary>The other nodes that may own the resource and are up, in the order of cm.cfg.</summary>
     public static ImmutableArray<NodeId> Targets(ClusterState state, ResourceId resource, NodeId self)
     {
         ArgumentNullException.ThrowIfNull(state);

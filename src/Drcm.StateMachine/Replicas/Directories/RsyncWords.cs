@@ -18,7 +18,8 @@ public enum FileExtras
 public sealed record RsyncTarget(string Address, string Lock, string Aside = "");
 
 /// <summary>Builds the command lines that push a replicated directory to another node: rsync over ssh, without any
-/// prompt.</summary>
+/// prompt. <c>Transfer</c> runs them. <c>row</c> is the directory's line of <c>[CM_REPLICATION]</c> in
+/// cm.cfg.</summary>
 public static class RsyncWords
 {
     /// <summary>Output of the receiving node when another push holds its lock. The exit code does not always arrive,

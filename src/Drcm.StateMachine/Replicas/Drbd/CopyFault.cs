@@ -2,7 +2,8 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Replicas.Drbd;
 
-/// <summary>Explains why this host's copy of a DRBD resource must not be used, with the remedy.</summary>
+/// <summary>Explains why this host's copy of a DRBD resource must not be used, with the remedy. <c>DiskWatch</c> calls
+/// it with the polled state of DRBD, to find out whether this node is fit to mount the file system.</summary>
 public static class CopyFault
 {
     /// <param name="seen">Null: the resource is not up.</param>

@@ -2,11 +2,12 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Replicas.Drbd;
 
-/// <summary>The state of a DRBD resource, as the kernel of this host has it.</summary>
+/// <summary>The state of a DRBD resource, as the kernel of this host has it. The daemon polls it to tell whether this
+/// node's copy is fit for a failover, and reports it to the cluster.</summary>
 /// <param name="Role"><c>Primary</c> or <c>Secondary</c>.</param>
 /// <param name="Disk">State of the own copy, for example <c>UpToDate</c> or <c>Inconsistent</c>; of several volumes,
 /// the worst one.</param>
-/// <param name="IsFrozen">Writes wait for the handler, because the peer is lost.</param>
+/// <param name="IsFrozen">Writes wait for DRBD's fence-peer handler, because the peer is lost.</param>
 /// <param name="Size">KiB.</param>
 public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Size, ImmutableArray<DrbdPeer> Peers)
 {

@@ -3,7 +3,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A floating address that runs together with a database, or on one of its replicas.</summary>
+/// <summary>A floating address that runs together with a database, or on one of its replicas. drcm checks
+/// <c>listen_addresses</c> against these, because PostgreSQL could otherwise refuse clients after a failover. A slot
+/// here is a cluster resource, and its unit is the group that moves with it.</summary>
 /// <param name="IsCertain">Clients certainly use the address for this database: no service, application or other
 /// database runs with it.</param>
 internal sealed record ClientAddress(string Address, bool IsCertain)

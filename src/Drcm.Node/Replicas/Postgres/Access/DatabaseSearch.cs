@@ -3,8 +3,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>Finds a PostgreSQL cluster by its name in Debian's layout (<c>17/main</c>) or by its data
-/// directory.</summary>
+/// <summary>Finds a PostgreSQL cluster by its name in Debian's layout (<c>17/main</c>) or by its data directory. cm.cfg
+/// gives only that name; drcm needs the paths, version, owner and port to run the server.</summary>
 /// <param name="debian">The directory with the settings of Debian's clusters.</param>
 internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 {

@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>Parses a file that Debian's <c>pg_ctlcluster</c> reads beside <c>postgresql.conf</c>, with the syntax of
-/// <c>read_conf_file</c> in PgCommon.pm.</summary>
+/// <c>read_conf_file</c> in PgCommon.pm. drcm starts PostgreSQL without that tool, so <c>ServerEnvironment</c> reads
+/// <c>environment</c> and <c>pg_ctl.conf</c> through this class.</summary>
 internal sealed partial class DebianFile
 {
     /// <summary>The directory with the default file for clusters that lack their own.</summary>

@@ -1,6 +1,7 @@
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>Runs SQL statements that do not depend on each other.</summary>
+/// <summary>Runs SQL statements that do not depend on each other. It lets a replica query its primary through an
+/// ordinary connection, or through a WAL sender if the primary has reached <c>max_connections</c>.</summary>
 internal interface ISqlSession : IAsyncDisposable
 {
     /// <returns>The columns of each row as text.</returns>

@@ -3,7 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>The main process of a running server, as <c>postmaster.pid</c> describes it.</summary>
+/// <summary>The main process of a running server, as <c>postmaster.pid</c> describes it. drcm uses it to find, inspect
+/// and signal the local PostgreSQL without an SQL session, also if the server hangs.</summary>
 /// <param name="Socket">Directory of its socket; empty: it has none.</param>
 /// <param name="IsPrimary">The server has ended its recovery. Read from <c>pg_control</c>, because a hung server
 /// accepts no session.</param>

@@ -4,7 +4,7 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>File operations that root does for a database's account, in folders that the account cannot write. The
+/// <summary>File operations that root does for PostgreSQL's Unix account, in folders that the account cannot write. The
 /// account can put a symbolic link into any path that it controls. So each operation goes through an open descriptor of
 /// the folder, and ownership is checked there.</summary>
 internal static class RootWork

@@ -5,8 +5,9 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>Gives the calling thread the groups of an account, until it is disposed. Without root, it changes
-/// nothing.</summary>
+/// <summary>Gives the calling thread the groups of an account, until it is disposed. Without root, it changes nothing.
+/// <c>FileOwner</c> uses it, so that the daemon accesses PostgreSQL's files with the supplementary groups of their Unix
+/// owner instead of root's.</summary>
 internal sealed unsafe partial class ThreadGroups : IDisposable
 {
     private const int GroupsMax = 1024;

@@ -10,8 +10,9 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="IsForReinit">The consent counts only together with the request of <c>drcm postgres reinit</c>.</param>
 internal sealed record Agreed(string Data, string Who, bool IsForReinit = false);
 
-/// <summary>Stores in the spool an operator's consent to replace an unrelated database. The consent covers only the
-/// data that the operator was asked about.</summary>
+/// <summary>Stores in drcm's state directory (the spool) an operator's consent to replace an unrelated database with a
+/// base backup of the primary. Without it, the node leaves that database alone and gets no replica. The consent covers
+/// only the data that the operator was asked about.</summary>
 /// <param name="memory">Path of the <see cref="ReplicaStateFile"/>.</param>
 internal sealed class Agreement(string memory, TimeProvider time)
 {

@@ -1,7 +1,8 @@
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Runs removals of former data in the background, one at a time. A removal can take minutes, and the next
-/// order must not wait for it, because that order may be a takeover.</summary>
+/// <summary>Runs the cleanup of PostgreSQL data directories that are no longer in use in the background, one at a time.
+/// A removal can take minutes, and the server's next change of role must not wait for it, because that may be a
+/// failover.</summary>
 internal sealed class DataRemoval
 {
     /// <summary>Completes when the newest removal has ended, also if it has failed.</summary>

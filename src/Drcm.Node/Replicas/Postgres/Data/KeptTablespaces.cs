@@ -2,8 +2,9 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Moves each tablespace of a replaced data directory into a folder of its own. Only such a folder may be
-/// deleted later: the former location may have other files, or get another tablespace.</summary>
+/// <summary>Moves each tablespace of a data directory that a base backup or a restore has replaced into a folder of its
+/// own. Only such a folder may be deleted later: the former location may have other files, or get another
+/// tablespace.</summary>
 internal static class KeptTablespaces
 {
     /// <param name="former">The replaced data directory. Its links are updated, so that it still starts.</param>

@@ -9,9 +9,9 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>What the code for one PostgreSQL database needs on this node: its files, its stored state, its
 /// configuration, and callbacks into the daemon.</summary>
-/// <param name="Database">Its nickname.</param>
+/// <param name="Database">Its name in cm.cfg.</param>
 /// <param name="Addresses">Gives the address of each node's server.</param>
-/// <param name="LostAfter">Time without WAL from the primary after which a replica counts as lost (D).</param>
+/// <param name="LostAfter">Time without WAL from the primary after which a replica counts as lost.</param>
 /// <param name="Notice">Receives what an administrator should know.</param>
 internal sealed record ReplicaContext(
     string Database,
@@ -83,7 +83,8 @@ internal sealed record ReplicaContext(
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>
     public Action<string> Deleted { get; init; } = _ => { };
 
-    /// <summary>Receives why the copy has become stray, as what follows "the copy" in a sentence.</summary>
+    /// <summary>Receives why this node's data no longer count in takeovers (they have left the cluster's history), as
+    /// what follows "the copy" in a sentence.</summary>
     public Action<string> SetAside { get; init; } = _ => { };
 
     /// <summary>Whether the log has a node as down, or no longer has it.</summary>
@@ -92,7 +93,7 @@ internal sealed record ReplicaContext(
     /// <summary>What the nodes report about their replicas.</summary>
     public Func<Task<ReplicaReport[]>> ReplicaReports { get; init; } = () => Task.FromResult<ReplicaReport[]>([]);
 
-    /// <summary>The log has withdrawn the database, or would do so if this node gave up
+    /// <summary>The log has withdrawn <c>drcm postgres init</c>, or would do so if this node gave up
     /// (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
     public Func<bool> MayGiveUp { get; init; } = () => false;
 

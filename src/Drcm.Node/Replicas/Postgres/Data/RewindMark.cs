@@ -7,6 +7,8 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <summary>A marker file beside the data directory, which names the promotion that the copy was rewound for. It exists
 /// from the end of <c>pg_rewind</c> until the server accepts a session. Until then the replica needs WAL from the
 /// primary of that promotion, and cannot report how much it has.</summary>
+/// <remarks>After an interruption, the mark tells drcm whether to repeat the start, or to take a base backup because
+/// another promotion has followed. A promotion is identified by its index in the cluster log.</remarks>
 internal sealed class RewindMark(DatabaseFiles files)
 {
     private readonly string _path = SiblingFolders.Of(files, "rewound");

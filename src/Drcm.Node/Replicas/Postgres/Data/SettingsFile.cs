@@ -3,9 +3,10 @@ using Drcm.Node.Host.Files;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Tracks which PostgreSQL settings and access lines of cm.cfg this node's server gets. They are kept in a
-/// file of the spool, because a base backup and a rewind bring the files of another node. Changed only by the task that
-/// carries out the orders.</summary>
+/// <summary>Tracks which PostgreSQL settings and <c>pg_hba.conf</c> lines of cm.cfg this node's server gets, so that
+/// <c>SettingsTrial</c> can return to working ones if new ones fail. They are kept in drcm's state directory, because a
+/// base backup and a rewind bring the files of another node. Changed only by the task that controls the
+/// server.</summary>
 internal sealed class SettingsFile(string path)
 {
     private KeptSettings? _kept;

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>The PostgreSQL settings and access lines that cm.cfg has for all servers of one database, now or at an
-/// earlier time.</summary>
+/// earlier time. Each node writes them into its server's files, so that a failover does not change the configuration.
+/// The digest shows which version a server has loaded.</summary>
 /// <param name="Settings">Each is <c>name = value</c>, as in cm.cfg.</param>
 /// <param name="Access">Lines of <c>pg_hba.conf</c>.</param>
 internal sealed record SharedSettings(ImmutableArray<string> Settings, ImmutableArray<string> Access)

@@ -6,8 +6,9 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Names, renames and swaps the folders beside the data directory, which have its name plus a
-/// suffix.</summary>
+/// <summary>Names, renames and swaps the folders beside PostgreSQL's data directory, which have its name plus a suffix.
+/// A base backup or a restore is built in one and then swapped in, so a failed transfer leaves the present data intact.
+/// Replaced data move to another. The account is the Unix user that owns the data.</summary>
 internal static partial class SiblingFolders
 {
     private const int CurrentDirectory = -100;
@@ -33,7 +34,7 @@ internal static partial class SiblingFolders
             .First(p => FileFacts.Of(p, followsLink: false) is null);
 
     /// <summary>Renames a file, a link or a folder, and flushes that.</summary>
-    /// <exception cref="IOException">It has its former name.</exception>
+    /// <exception cref="IOException">The rename has failed, or it is done but not flushed.</exception>
     public static void Move(string from, string to)
     {
         if (!TryMove(from, to))
@@ -51,7 +52,7 @@ internal static partial class SiblingFolders
     }
 
     /// <summary>Renames a folder of the account as root, because the folder above may be root's.</summary>
-    /// <exception cref="IOException">It has its former name, or belongs to somebody else.</exception>
+    /// <exception cref="IOException">The folder is not the account's, or the rename or its flush failed.</exception>
     public static void MoveOwned(Account owner, string from, string to) =>
         owner.WithOwned(from, source => RootWork.At(to, target =>
             {
@@ -59,8 +60,10 @@ internal static partial class SiblingFolders
                     throw new IOException($"{from} cannot be moved to {to}: {Marshal.GetLastPInvokeErrorMessage()}");
             }));
 
-    /// <summary>Exchanges two folders of the account. At each moment, one of them has the name of the first.</summary>
-    /// <exception cref="IOException">Both are as before.</exception>
+    /// <summary>Exchanges two folders of the account, atomically if the file system can. Otherwise it takes three
+    /// moves, and <c>place</c> is missing between the first two. A failure or a crash undoes no move.</summary>
+    /// <exception cref="IOException">A step has failed. The folders may be unchanged, partly moved, or exchanged but
+    /// not flushed.</exception>
     /// <exception cref="DatabaseException">The file system cannot exchange them, and the first could not be
     /// moved.</exception>
     public static async Task SwapAsync(Account owner, string place, string other)

@@ -2,7 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Finds out whether anybody has stored something in a data directory. Works without a server.</summary>
+/// <summary>Finds out whether anybody has stored something in a data directory. Works without a server. drcm replaces
+/// an empty PostgreSQL cluster with a base backup unasked, but needs consent for an unrelated database.</summary>
 internal static class StoredData
 {
     /// <summary>The lowest OID that PostgreSQL gives to objects that users create.</summary>

@@ -5,7 +5,8 @@ using Drcm.Node.Resources.Mounts;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A tablespace of the primary, and whether this node can take a copy of it.</summary>
+/// <summary>A tablespace of the primary, and whether this node can take a copy of it. It is checked before a base
+/// backup or a rewind, which would otherwise fail or fill the wrong disk.</summary>
 /// <param name="Number">Its OID.</param>
 /// <param name="Location">On the primary. Other nodes have the same <see cref="TablespaceLink.PlaceOf"/>.</param>
 internal sealed record Tablespace(string Number, string Location, long Bytes)

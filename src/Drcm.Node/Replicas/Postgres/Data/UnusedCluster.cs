@@ -3,7 +3,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>Recognises a cluster in which nothing was ever created, not even a role, such as the one that Debian makes
-/// at the installation. It has no user data, so it is not set aside.</summary>
+/// at the installation. It has no user data, so drcm need not keep it when a base backup or a restore replaces
+/// it.</summary>
 internal sealed class UnusedCluster
 {
     /// <summary>Finds any object that a user has created. Every object of a database but a schema or a large object

@@ -4,7 +4,9 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A <c>pg_wal</c> that is a link to another disk. A base backup puts its WAL there, too.</summary>
+/// <summary>A <c>pg_wal</c> that is a link to another disk. A base backup puts its WAL there, too. When drcm replaces
+/// the data directory, this type swaps the WAL folders, so that the new and the former data each keep their own WAL on
+/// that disk.</summary>
 /// <param name="Place">Where the link leads.</param>
 internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 {

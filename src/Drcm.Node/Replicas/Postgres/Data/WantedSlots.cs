@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The users' replication slots that cm.cfg wants on each node.</summary>
+/// <summary>The users' replication slots that cm.cfg wants on each node. drcm maintains them on the replicas too, so
+/// that consumers such as Barman or a logical subscriber can continue after a failover.</summary>
 /// <param name="Logical">Whether to keep the slots of logical consumers that have the option <c>failover</c>.</param>
 internal sealed record WantedSlots(bool Logical, ImmutableArray<string> Physical)
 {

@@ -7,8 +7,9 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>Swaps restored data with the data directory once the log has named them. The spool has their name and their
-/// inode, so the exchange continues after a power cut at any point.</summary>
+/// <summary>The last step of <c>drcm postgres restore</c>: swaps the restored folder with the data directory, and keeps
+/// former user data. It acts once the order (this server's instruction from the cluster log) names the restored data in
+/// <c>Loss</c>. drcm's state directory has their name and inode, so an interrupted exchange can continue.</summary>
 internal sealed class RestoredExchange(ReplicaContext context)
 {
     private static readonly FormerData BeforeRestore = FormerData.Kept(

@@ -9,6 +9,9 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Asks the primary how much WAL the local replica has received while that replica accepts no session
 /// (<see cref="ClosedReplica"/>). It must be able to become a synchronous replica, because the commit that would open
 /// it may wait for one.</summary>
+/// <remarks>Such a replica is called closed: it is not consistent yet, or waits for the end of a transaction with over
+/// 64 subtransactions. <c>ReplicaStream</c> polls this class, and the result goes into the node's report to the
+/// leader.</remarks>
 internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own, WorkState state)
 {
     private const string Question = """

@@ -7,8 +7,9 @@ using Drcm.Node.Replicas.Postgres.Settings;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Writes lower <see cref="ServerLimits"/>, such as <c>max_connections</c>, into <c>pg_control</c> and the
-/// WAL. Only a primary does that, but no server may start as one without a promotion in the log (rule 1). So PostgreSQL
-/// runs in single-user mode, where no client can connect or commit.</summary>
+/// WAL. Only a primary does that, but no server may start as one without a promotion in the cluster log. So PostgreSQL
+/// runs in single-user mode, where no client can connect or commit. Without this step the limits could never fall: drcm
+/// starts each server as a replica, which needs at least the recorded values.</summary>
 internal static class LimitLowering
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
@@ -45,7 +46,7 @@ internal static class LimitLowering
             $"config_file={files.OwnSettings}",
             "postgres",
         ];
-        // After a power cut, the missing standby.signal must not look like a start by hand (rule 9).
+        // After a power cut, the missing standby.signal must not look like a start by hand.
         stateFile.Use(stateFile.Stored.Used);
         var output = new StringBuilder();
         try

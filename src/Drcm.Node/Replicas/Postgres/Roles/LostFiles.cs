@@ -5,7 +5,8 @@ using Drcm.Node.Replicas.Postgres.Data;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the
-/// socket, or the shared memory (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm.</summary>
+/// socket, or the shared memory (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm. So PostgreSQL
+/// would look healthy while it refuses clients. In maintenance (<c>hold</c>), the server is not stopped.</summary>
 internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold hold, OwnServer own)
 {
     /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop

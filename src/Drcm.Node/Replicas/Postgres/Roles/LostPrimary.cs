@@ -4,9 +4,10 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds out whether the primary of a replica still runs, although the log has its node as down. While it
-/// runs, the leader refuses to accept a loss of commits (rule 5). The stream does not show that: a receiver notices a
-/// lost host only after <c>wal_receiver_timeout</c>.</summary>
+/// <summary>Finds out whether the primary of a replica still runs, although the cluster has declared its node down.
+/// While it runs, the leader refuses <c>drcm postgres accept-loss</c>, a forced failover that could leave two
+/// primaries. The stream does not show that: a receiver notices a lost host only after
+/// <c>wal_receiver_timeout</c>.</summary>
 internal sealed class LostPrimary(ReplicaContext context)
 {
     /// <summary>Interval between probes, each of which opens a session on the primary.</summary>

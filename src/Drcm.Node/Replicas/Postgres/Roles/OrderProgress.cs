@@ -5,14 +5,16 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>How far this node has carried out its newest order. The reports to the leader are built from it.</summary>
+/// <summary>How far this node's PostgreSQL server has carried out its order: the role that the cluster log assigns to
+/// it at the index <c>Entry</c>, such as following a primary. <c>PostgresDriver</c> builds its reports from this, and
+/// the cluster's leader waits for them before the next step of a failover.</summary>
 internal sealed record OrderProgress(LogIndex Entry)
 {
-    /// <summary>End of the WAL of a replica that has detached for a takeover (rule 4); null: it may still receive
-    /// WAL.</summary>
+    /// <summary>Final end of the WAL of a replica that has stopped replicating, which the leader compares to choose the
+    /// new primary; null: it may still receive WAL.</summary>
     public WalEnd? Silent { get; init; }
 
-    /// <summary>The facts about a <see cref="ClosedReplica"/>, which cannot be queried; null: none are known.</summary>
+    /// <summary>The state of a replica that accepts no SQL session yet; null: unknown.</summary>
     public ServerFacts? Closed { get; init; }
 
     public bool IsPromoting { get; init; }
@@ -23,7 +25,7 @@ internal sealed record OrderProgress(LogIndex Entry)
     /// <summary>The server that a replica follows.</summary>
     public PrimaryAddress? Followed { get; init; }
 
-    /// <summary>The copy is being rewound or replaced.</summary>
+    /// <summary>This node's data are being rewound or replaced.</summary>
     public bool IsReturning { get; init; }
 
     /// <summary>The newest accepted loss of commits, as in the order.</summary>
@@ -31,7 +33,7 @@ internal sealed record OrderProgress(LogIndex Entry)
 
     public SyncList List { get; init; } = SyncList.Nobody;
 
-    /// <summary>End of the WAL when the list of synchronous replicas was proven to be in force (rule 3); null: there is
-    /// no proof yet.</summary>
+    /// <summary>End of the WAL when commits were proven to wait for <c>List</c>, the synchronous replicas. They count
+    /// for a failover once enough have flushed this position. Null: there is no proof yet.</summary>
     public long? InForceSince { get; init; }
 }

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Detaches a replica: ends its WAL receiver, and finds the end of its WAL. A takeover compares these ends, so
-/// the replica must confirm no commit afterwards (rule 4). The settings must already name no primary.</summary>
+/// the replica must confirm no commit afterwards: the new primary could lack it. The settings must already name no
+/// primary.</summary>
 internal sealed class ReplicaDetach(DatabaseFiles files)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);

@@ -9,6 +9,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Makes this node's data fit to follow the primary, with <c>pg_rewind</c> or a base backup.
 /// <see cref="RejoinRule"/> chooses between them.</summary>
+/// <remarks>A new node needs this, and so does a former primary after a failover. A copy is one node's data, named by
+/// its <c>application_name</c>. <c>hold</c> forbids changes in maintenance.</remarks>
 /// <param name="progress">Receives the part of a base backup that has been copied: 0 to 1.</param>
 internal sealed class ReplicaRejoin(
     ReplicaContext context,
@@ -83,7 +85,7 @@ internal sealed class ReplicaRejoin(
     }
 
     /// <summary>Replaces all data with a base backup of the primary. The copy gets a new name, so that what the former
-    /// one has confirmed does not count for it (rule 7).</summary>
+    /// one has confirmed does not count for it.</summary>
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
     public async Task ReplaceAsync(PrimaryAddress primary, FormerData former, CancellationToken cancellationToken)
     {

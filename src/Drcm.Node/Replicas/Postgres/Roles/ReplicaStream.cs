@@ -6,7 +6,9 @@ using Drcm.Node.Replicas.Postgres.Wal;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Connects a replica to its primary, and finds out why it receives nothing.</summary>
+/// <summary>Connects a replica to its primary, and finds out why it receives nothing. <c>FollowOrders</c> uses it
+/// whenever this node has to follow a primary, and takes a new base backup if the primary has removed the needed
+/// WAL.</summary>
 internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -64,8 +66,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         server.Reload();
     }
 
-    /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary is
-    /// asked what the replica receives.</summary>
+    /// <summary>Waits until the replica accepts sessions, for which it may first need more WAL. Meanwhile, the primary
+    /// is asked what the replica receives.</summary>
     /// <returns>False: the primary has removed WAL that the replica needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
     public async Task<bool> OpenAsync(

@@ -9,9 +9,10 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>The periodic work on a server that has carried out its order: maintains access rules, replication slots and
-/// the WAL archive, compares a replica with its primary, and finds problems. Others may change settings, roles, files
-/// and keys at any time.</summary>
+/// <summary>The periodic work on a PostgreSQL server that has reached the role that the cluster log orders
+/// (<c>Serve</c> as the primary, or <c>Follow</c> one): maintains access rules, replication slots and the WAL archive,
+/// compares a replica with its primary, and finds problems. Others may change settings, roles, files and keys at any
+/// time. Without these checks, the damage might show only at the next failover.</summary>
 internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 {
     /// <summary>Interval between comparisons, each of which opens a session on the primary.</summary>
@@ -146,8 +147,9 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
             ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Removes unused slots, and creates the replicas' slots while the list is closed, so that all commits
-    /// wait. These commits may take all sessions, and a replica could not create its slot then.</summary>
+    /// <summary>Removes unused slots, and creates the replicas' slots while the synchronous list has only a
+    /// placeholder, so that all commits wait. These commits may take all sessions, and a replica could not create its
+    /// slot then.</summary>
     private async Task KeepSlotsAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (list == SyncList.Closed)

@@ -6,8 +6,9 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Tries PostgreSQL settings and access lines of cm.cfg on this node's server, at a reload or a start. If they
-/// fail, it restores the former ones.</summary>
+/// <summary>Tries PostgreSQL settings and <c>pg_hba.conf</c> lines of cm.cfg on this node's server, at a reload or a
+/// start. If they fail, it restores the former ones. All nodes get the same lines, so one mistake could otherwise stop
+/// every server.</summary>
 internal sealed class SettingsTrial(ReplicaContext context)
 {
     /// <summary>Time until lines that were refused before the reload are tried again. The error may have been in

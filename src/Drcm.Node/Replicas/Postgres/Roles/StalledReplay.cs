@@ -5,7 +5,8 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Notices a replica that receives WAL and replays none. It still answers and confirms commits.</summary>
+/// <summary>Notices a replica that receives WAL and replays none. It still answers and confirms commits. The status
+/// warns of it, because a promotion would first have to replay all that WAL.</summary>
 internal sealed class StalledReplay(ReplicaContext context)
 {
     /// <summary>Reads the positions of a replay that lags, unless it waits for a query: a takeover ends such queries.

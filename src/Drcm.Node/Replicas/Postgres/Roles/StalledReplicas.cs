@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Finds, on the primary, the replicas that have stopped confirming WAL, so that the leader can remove them
-/// from the synchronous replicas. A replica whose receiver or disk hangs still reports that it streams.</summary>
+/// from the synchronous replicas. A replica whose receiver or disk hangs still reports that it streams. Commits could
+/// wait for it forever. The list is <c>synchronous_standby_names</c>; a closed list names no real replica.</summary>
 internal sealed class StalledReplicas
 {
     /// <summary>How long a stalled replica without a connection is remembered. By then, it no longer reports that it
@@ -21,7 +22,7 @@ internal sealed class StalledReplicas
     /// <summary>The primary has not been polled yet.</summary>
     public bool IsNew { get; private set; } = true;
 
-    /// <summary>See <see cref="ReplicaReport.Late"/>.</summary>
+    /// <summary>The replicas that are unusually slow to confirm. Only the status uses them.</summary>
     public ImmutableArray<string> Late => [.. _late.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
     /// <summary>Counts these replicas as stalled until they confirm more, or have all WAL. A daemon that starts beside

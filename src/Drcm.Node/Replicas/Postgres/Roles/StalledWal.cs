@@ -2,7 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Notices a primary whose write of WAL hangs. It answers every query, but completes no commit.</summary>
+/// <summary>Notices a primary whose write of WAL hangs. It answers every query, but completes no commit.
+/// <c>ServerWatch</c> counts that as a server that does not answer, so that a replica can take over.</summary>
 internal sealed class StalledWal(TimeProvider time)
 {
     /// <summary>How long the WAL must stand still before each query. The WAL of an idle server stands still too, and

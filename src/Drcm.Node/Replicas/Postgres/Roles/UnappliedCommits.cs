@@ -4,7 +4,8 @@ using Drcm.Node.Replicas.Postgres.Data;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices commits on a primary that wait for a replay (<c>remote_apply</c>). The replicas confirm their WAL,
-/// so none of them leaves the list of synchronous replicas.</summary>
+/// so none of them leaves the list of synchronous replicas. The periodic check reports this, because clients would
+/// otherwise hang while the status looks healthy.</summary>
 internal sealed class UnappliedCommits(ReplicaContext context)
 {
     private const string Oldest = """

@@ -7,7 +7,8 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Handles a closed replica: one that has replayed all its WAL, and accepts no session until it gets more.
 /// That happens after a rewind, and while the WAL since its last checkpoint has an open transaction with over 64
-/// subtransactions. drcm then uses the files and <c>pg_ctl</c> instead of SQL.</summary>
+/// subtransactions. drcm then uses the files and <c>pg_ctl</c> instead of SQL. Otherwise a failover would wait forever
+/// for a session, because the lost primary sends no more WAL.</summary>
 internal sealed class ClosedReplica(DatabaseFiles files)
 {
     /// <summary>How many polls must find the startup process asleep before the replica counts as closed. That process

@@ -6,6 +6,8 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// <summary>Finds out whether enough replicas confirm the commits of a primary, with a commit that changes no data.
 /// <c>pg_stat_replication</c> cannot tell: it lists a replica that is cut off until <c>wal_sender_timeout</c>. The
 /// probe needs neither the log nor cm.cfg. One call at a time.</summary>
+/// <remarks><c>PrimaryWatch</c> uses it when the node's lease runs out, as after a loss of quorum. It stops a primary
+/// whose commits are not confirmed, so that clients move to the new one.</remarks>
 /// <param name="server">The main process.</param>
 internal sealed class CommitProbe(int server) : IAsyncDisposable
 {

@@ -4,8 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Masks and unmasks the distribution's systemd unit, which would start PostgreSQL at boot and after
-/// updates.</summary>
+/// <summary>Masks and unmasks the distribution's systemd unit, which would start PostgreSQL at boot and after updates.
+/// Only drcm may start the server, or a former primary could return beside the new one.</summary>
 internal static class DistributionUnit
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);

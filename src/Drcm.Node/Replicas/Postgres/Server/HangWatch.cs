@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Stops a server that hangs without an error while the cluster waits for it. In a takeover, the server is
 /// then restarted and reports its WAL position. If it was to be the first primary, the leader can withdraw the
-/// database.</summary>
+/// database, which undoes <c>drcm postgres init</c>.</summary>
 internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

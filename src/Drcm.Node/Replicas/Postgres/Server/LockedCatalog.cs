@@ -4,10 +4,11 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Detects a replica that has replayed a lock on a system catalog, as that of <c>VACUUM FULL</c>, but not its
-/// release. Sessions wait until the replica gets more WAL or is promoted, also after a restart.</summary>
+/// release. Sessions wait until the replica gets more WAL or is promoted, also after a restart. That would block a
+/// failover, so the caller restarts the server without sessions, and reads the end of its WAL from the files.</summary>
 internal static class LockedCatalog
 {
-    /// <summary>With this setting, the server is a <see cref="ClosedReplica"/>.</summary>
+    /// <summary>With this setting, the server accepts no session until it is promoted.</summary>
     public const string NoSessions = "hot_standby=off";
 
     /// <summary>Time between checks for a waiting session. Detaching a replica usually takes only

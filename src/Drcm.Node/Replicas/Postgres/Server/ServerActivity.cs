@@ -4,7 +4,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Tells a server that works on a long stop, start or promotion from one that hangs. It accepts no session
-/// then, so only its processes show that.</summary>
+/// then, so only its processes show that. <c>HangWatch</c> uses it, so that it does not kill a PostgreSQL that is
+/// merely slow.</summary>
 internal sealed class ServerActivity
 {
     /// <summary>The processor time that counts as work: half a second. A replica that only polls for WAL needs many

@@ -3,7 +3,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>The environment variables that the administrator gives the server in Debian's file <c>environment</c>, such
-/// as credentials for <c>archive_command</c>.</summary>
+/// as credentials for <c>archive_command</c>. drcm starts PostgreSQL without <c>pg_ctlcluster</c>, so it has to pass
+/// them on itself.</summary>
 internal sealed class ServerEnvironment(DatabaseFiles files)
 {
     /// <summary>Variables that need no warning: drcm or pg_ctl set them, or shells and systemd set them for each

@@ -4,6 +4,7 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Finds errors that a server has logged since this object was created. A server writes to the file that it
 /// gets at the start, and later to that of its log collector, which Red Hat turns on.</summary>
+/// <remarks>It lets drcm quote PostgreSQL's own reason when a start or a reload fails.</remarks>
 internal sealed class ServerLog
 {
     private const string Collected = "stderr ";

@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Reads the lines of a server's log, in each language that <c>lc_messages</c> can choose.</summary>
+/// <summary>Reads the lines of a server's log, in each language that <c>lc_messages</c> can choose. It extracts
+/// PostgreSQL's reason for a failure for drcm's messages, and masks user data in log excerpts.</summary>
 internal static partial class ServerMessages
 {
     private const string Program = "postgres: ";

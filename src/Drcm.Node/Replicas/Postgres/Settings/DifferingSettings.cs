@@ -3,7 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Finds settings that differ between a replica and its primary. An administrator may want that, so it is no
-/// fault.</summary>
+/// fault. <c>drcm postgres status</c> lists them, because clients would get these values after a failover.</summary>
 internal static class DifferingSettings
 {
     /// <summary>Settings that are not compared: they differ by nature, or drcm sets them by the role of the

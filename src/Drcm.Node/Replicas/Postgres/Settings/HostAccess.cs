@@ -8,10 +8,10 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Writes drcm's version of <c>pg_hba.conf</c> in the data directory, which PostgreSQL reads as its
 /// <c>hba_file</c>. The lines for drcm come first, then those of cm.cfg and of the administrator's file, which stays as
-/// it is.</summary>
+/// it is. This lets the daemon and the other nodes' replicas log in, whatever the administrator's rules are.</summary>
 internal sealed partial class HostAccess(DatabaseFiles files)
 {
-    /// <summary>From this version on, the file can include the administrator's.</summary>
+    /// <summary>From this version on, drcm's file can include the administrator's <c>pg_hba.conf</c>.</summary>
     private const int FirstWithInclude = 16;
 
     /// <summary>A query: how many lines stand before a copy of the administrator's file.</summary>

@@ -22,7 +22,7 @@ internal static class OverridingSettings
     public static string Condition { get; } =
         $"name in ({string.Join(", ", Names.Select(n => $"'{n}'"))}) and sourcefile like '%/{FileName}'";
 
-    /// <summary>The names of the overriding settings in the file.</summary>
+    /// <summary>The names of the overriding settings in <c>postgresql.auto.conf</c>.</summary>
     public static ImmutableArray<string> In(DatabaseFiles files) =>
         [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
 

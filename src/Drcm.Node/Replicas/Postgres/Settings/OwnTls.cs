@@ -5,7 +5,8 @@ using Npgsql;
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Checks that replicas could connect to this node's server as their primary, if cm.cfg demands TLS. The node
-/// connects to itself as they would.</summary>
+/// connects to itself as they would. Otherwise a bad certificate on a replica would show only after its
+/// promotion.</summary>
 internal static class OwnTls
 {
     public const string Off = "set ssl = on, with a key and a certificate: replication_tls lets no replica connect";

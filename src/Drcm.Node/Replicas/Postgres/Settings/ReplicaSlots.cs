@@ -4,7 +4,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Creates and removes the replication slots of drcm's replicas on a primary. A slot allows one connection at
-/// a time, so no replica counts twice when commits wait for several (rule 7). Nobody needs the WAL that these slots
+/// a time, so no replica counts twice when commits wait for several. Nobody needs the WAL that these slots
 /// keep.</summary>
 internal sealed class ReplicaSlots
 {

@@ -4,7 +4,8 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>The five settings for which a replica needs at least the values that its primary had. With a lower one it
 /// does not start, or pauses its replay and cannot be promoted. PostgreSQL notes the needed values in <c>pg_control</c>
-/// before that.</summary>
+/// before that. drcm starts every server as a replica, so it uses this class to find the values that it has to
+/// raise.</summary>
 internal sealed class ServerLimits(DatabaseFiles files)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

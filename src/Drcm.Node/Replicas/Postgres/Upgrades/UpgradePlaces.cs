@@ -3,8 +3,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Upgrades;
 
-/// <summary>The paths of the new PostgreSQL cluster in a major upgrade. Nothing of the former version is
-/// moved.</summary>
+/// <summary>The paths of the new PostgreSQL cluster in a major upgrade. Nothing of the former version is moved. <c>drcm
+/// postgres upgrade</c> derives them from the former paths, so <c>17/main</c> becomes <c>18/main</c>.</summary>
 /// <param name="Former">The files that are in use.</param>
 /// <param name="FormerCluster">The former cluster as cm.cfg names it.</param>
 /// <param name="Version">The new major version.</param>

@@ -23,8 +23,8 @@ internal sealed record UpgradeNote(
     string Unit = ""
 );
 
-/// <summary>Stores the state of a major upgrade in the spool, so that the node can complete or undo it after a power
-/// cut.</summary>
+/// <summary>Stores the state of a major upgrade of PostgreSQL in drcm's state directory, so that the node can complete
+/// or undo it after a power cut.</summary>
 internal sealed class UpgradeStateFile(ReplicaStateFile memory)
 {
     private readonly string _path = $"{memory.Path}@upgrade";
@@ -68,8 +68,8 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
     }
 
     /// <summary>Completes the upgrade if cm.cfg names the new cluster: the former data are left to the administrator,
-    /// and the copy gets a new name, so that it cannot pass for them (rule 7). Call it before searching for the
-    /// database's files.</summary>
+    /// and the new data get a new <c>application_name</c>, so that they cannot pass for the former ones. Call it before
+    /// searching for the database's files.</summary>
     /// <exception cref="IOException">Not all is done; it may be repeated.</exception>
     public async Task TakeOverAsync(PostgresDefinition row, DataSafety safety, Action<string> notice)
     {

@@ -4,8 +4,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Stores the newest <see cref="ArchiveMark"/>, the progress of WAL archiving, in the spool. A lost or damaged
-/// file only leads to the advice to take a backup.</summary>
+/// <summary>Stores the newest <see cref="ArchiveMark"/>, the progress of WAL archiving, in drcm's state directory.
+/// After a failover, <c>WalArchive</c> reads it to archive the files that the former primary has left unarchived. A
+/// lost or damaged file only leads to the advice to take a backup.</summary>
+/// <remarks><c>At</c> and <c>Number</c> order the marks. <c>Waiting</c> is the first file not known to be archived;
+/// <c>Unsure</c> files from there on may be archived already. <c>Doubtful</c> is the last file that the former primary
+/// may have archived. The archive may lack WAL before the timeline <c>GapBefore</c>.</remarks>
 internal sealed class ArchiveMarkFile(string path)
 {
     private volatile ArchiveMark? _mark = Parse(BestEffort.Read(() => File.ReadAllText(path), ""));

@@ -4,8 +4,10 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Compares the newest WAL of a copy with that of the primary. Timeline and position do not tell whether it is
-/// the same: a replica that somebody starts as a primary writes other records at the same positions.</summary>
+/// <summary>Compares the newest WAL of this node's data (the copy) with that of the primary. Timeline and position do
+/// not tell whether it is the same: a replica that somebody starts as a primary writes other records at the same
+/// positions. <c>HistoryCheck</c> uses it on a replica from before <c>drcm postgres init</c>, which may have commits
+/// that the primary lacks.</summary>
 internal static class SharedWal
 {
     /// <summary>Returns a row if the primary's segment begins with bytes of this digest. After a promotion, the segment

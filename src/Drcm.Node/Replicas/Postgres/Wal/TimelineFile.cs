@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>Reads PostgreSQL's files with the history of a timeline: a line for each timeline before it, with the
-/// position where that one was left.</summary>
+/// position where that one was left. drcm needs these forks to tell whether this node's data (the copy) have diverged
+/// from the primary, and to find the right WAL files.</summary>
 internal static class TimelineFile
 {
     private const string Ending = ".history";

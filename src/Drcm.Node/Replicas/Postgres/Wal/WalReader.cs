@@ -7,9 +7,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Finds the end of the WAL in the files of a copy, where PostgreSQL's replay ends: after the last record that
-/// is whole. It is for a server that cannot be asked (<see cref="ClosedReplica"/>). <c>pg_waldump</c> does not print
-/// that position, and reads only one timeline.</summary>
+/// <summary>Finds the end of the WAL in the files of this node, where PostgreSQL's replay ends: after the last record
+/// that is whole. A failover needs that position to choose the new primary, also from a replica that accepts no
+/// session. <c>pg_waldump</c> does not print that position, and reads only one timeline.</summary>
 internal sealed class WalReader : IDisposable
 {
     private const int PageBytes = 8192;

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>Checks the free space on the disks of WAL and tables. On a full disk, PostgreSQL stops, and does not start
-/// again as a primary.</summary>
+/// again as a primary. <c>PostgresDriver</c> reports such a server as unfit, so that the leader can choose another
+/// primary.</summary>
 internal static partial class WalRoom
 {
     /// <summary>The value for the free space of a disk that has bytes left, but no inodes.</summary>

@@ -6,6 +6,9 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>Begins a takeover when the primary is down, has stopped or cannot serve. All replicas then detach and
 /// report the end of their WAL (rule 4). Even a restart of the same primary needs a takeover, because a promotion
 /// allows only one start (rule 1).</summary>
+/// <remarks>The leader calls it, and appends the returned event to the cluster log. To detach is to stop receiving WAL.
+/// <c>view</c> has the nodes' reports on their data (copies), <c>Last</c> is the newest promotion, and the successors
+/// are the replicas that may replace that primary. The numbered rules are in docs/internals/postgres.md.</remarks>
 internal static class BeginTakeover
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)

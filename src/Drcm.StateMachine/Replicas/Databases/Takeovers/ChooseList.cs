@@ -5,6 +5,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Chooses the synchronous replicas, called the list (<c>synchronous_standby_names</c>): those that receive
 /// and confirm the primary's WAL. Each change is an entry in the replicated log (rule 2).</summary>
+/// <remarks>The leader calls it, so that commits do not keep waiting for a lost replica. With <c>sync=always</c>
+/// (<c>IsAlways</c>), they wait rather than use too few. <c>view</c> has the nodes' reports on their data (copies),
+/// <c>Last</c> is the newest promotion, and the successors are the replicas that may replace that primary. The numbered
+/// rules are in docs/internals/postgres.md.</remarks>
 internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)

@@ -5,6 +5,9 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Makes the leader's next decision about a database: to begin a takeover, to promote, or to change the
 /// successors or the synchronous replicas. Pure: it uses only the replicated state and the newest reports.</summary>
+/// <remarks>The result is an event for the cluster log, on which the nodes act. The successors are the replicas that
+/// may replace the primary without losing an acknowledged commit. <c>HasWatched</c> means that this node has observed
+/// its peer without a gap. The numbered rules are in docs/internals/postgres.md.</remarks>
 public static class DatabaseDecider
 {
     /// <returns>Null: nothing is to be decided now.</returns>

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Decides whether data that an operator has restored from a backup may replace a database, and on which
-/// timeline. All other copies are then given up (rule 7).</summary>
+/// timeline. The data of all other nodes (their copies) are then given up. <c>drcm postgres restore</c> relies on it to
+/// refuse the replacement while the database runs, or while the other node may be a primary.</summary>
 public static class RestoredCopy
 {
     /// <summary>The timeline whose history has the data as they were at that time.</summary>

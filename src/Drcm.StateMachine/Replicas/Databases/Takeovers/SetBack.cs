@@ -5,6 +5,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>Detects in a takeover that the last primary has lost flushed WAL, for example to a snapshot or a disk's
 /// cache (rule 11). A primary sends only what it has flushed, so a replica with a whole record that the primary lacks
 /// proves the loss.</summary>
+/// <remarks>Otherwise the leader would trust that primary to have every acknowledged commit. An answer is a node's
+/// final WAL position after it has ended replication (<c>IsSilent</c>). <c>view</c> has the nodes' reports on their
+/// data (copies), <c>Last</c> is the newest promotion, and the successors are the replicas that may replace that
+/// primary. The numbered rules are in docs/internals/postgres.md.</remarks>
 internal static class SetBack
 {
     /// <summary>The view in which the last primary <see cref="ReportedReplica.IsSetBack"/>, if the answers show that.

@@ -5,6 +5,9 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>The quorum rule for a promotion that loses no acknowledged commit (rule 5). If k of the n successors have
 /// confirmed each commit, any n - k + 1 of them include one that has it. The new primary needs at least as much WAL as
 /// that many successors, or as the last primary.</summary>
+/// <remarks>The leader checks it before a failover. The successors are the synchronous replicas that are proven to have
+/// caught up. <c>Copy</c> names a node's data. A last primary that <c>IsSetBack</c> has lost flushed WAL, and does not
+/// count. The numbered rules are in docs/internals/postgres.md.</remarks>
 internal static class Succession
 {
     /// <summary>Whether these replicas include one that has every acknowledged commit: the last primary, or n - k + 1

@@ -4,6 +4,9 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Checks whether a replica can be the target of a switchover, which must lose no commit and cause almost no
 /// downtime.</summary>
+/// <remarks>It is checked before a planned move stops the working primary. <c>Last</c> is the newest promotion,
+/// <c>Copy</c> names a node's data, and the successors are the synchronous replicas that are proven to have caught
+/// up.</remarks>
 internal static class SwitchoverSuccessor
 {
     /// <summary>The most bytes of WAL that a target may have left to replay. With more it is not about to catch up, and

@@ -4,6 +4,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Decides whether a switchover still waits for its target, after the primary has stopped. Waiting only delays
 /// a promotion; <see cref="Succession"/> decides who may get it.</summary>
+/// <remarks>Without the wait, the leader could promote whichever node answers first. An answer is a node's final WAL
+/// position after it has ended replication. <c>view</c> has the nodes' reports on their data (copies), <c>Last</c> is
+/// the newest promotion, and the successors are the replicas that may replace that primary. The numbered rules are in
+/// docs/internals/postgres.md.</remarks>
 internal static class SwitchoverTarget
 {
     /// <summary>How long a healthy target may take to answer. It usually needs less than 0.1 s, but seconds on a busy

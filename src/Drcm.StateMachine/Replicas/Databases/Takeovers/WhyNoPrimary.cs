@@ -3,6 +3,10 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Explains to an operator why no node takes over a database.</summary>
+/// <remarks>drcm waits rather than lose acknowledged commits ("rows" in messages), so the status has to name what it
+/// waits for. <c>view</c> has the nodes' reports on their data (copies), <c>Last</c> is the newest promotion, and the
+/// successors are the replicas that may replace that primary. <c>IsInDoubt</c> means that a split brain is
+/// possible.</remarks>
 internal static class WhyNoPrimary
 {
     /// <summary>The explanation. If cm.cfg has dropped a node that is still needed, it begins with how to undo
