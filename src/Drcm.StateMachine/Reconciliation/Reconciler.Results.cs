@@ -139,6 +139,8 @@ public partial class Reconciler
     private void BeStopped(LocalResource resource, LogIndex token, string how, IReconcilerEffects effects)
     {
         var loss = resource.StoppedFor;
+        if (loss is not null && !resource.IsToRestart && RecordsOf(resource.Id).Count == 0)
+            _releasedEarly[resource.Id] = (token, loss);
         if (loss is not null)
             how = how.Length > 0 ? $"{loss.Why}; {how}" : loss.Why;
         resource.BeGone();

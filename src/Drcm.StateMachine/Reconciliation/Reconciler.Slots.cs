@@ -39,8 +39,15 @@ public partial class Reconciler
                 continue;
             return records[i].Token == slot.Token ? records[i] : records[i] = new SlotRecord(slot.Id, slot.Token);
         }
-        records.Add(new SlotRecord(slot.Id, slot.Token));
-        return records[^1];
+        var record = new SlotRecord(slot.Id, slot.Token);
+        if (_releasedEarly.Remove(slot.Id.Resource, out var released) && released.Token == slot.Token)
+            (record.IsFinished, record.LeaseEndedAt, record.Detail) = (
+                true,
+                released.Loss.At,
+                Words.Clip(released.Loss.Why)
+            );
+        records.Add(record);
+        return record;
     }
 
     /// <summary>The records of a resource: one for each of its slots that this node has had.</summary>

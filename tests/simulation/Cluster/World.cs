@@ -109,6 +109,9 @@ internal sealed class World
     /// <summary>Hosts will be lost for good, so it matters which entries each host has on its own disk.</summary>
     public bool LosesMajority { get; set; }
 
+    /// <summary>A daemon knows the wall clock from its start.</summary>
+    public bool HasWallClocks { get; set; }
+
     /// <summary>The log of a new cluster.</summary>
     public WorldLog FirstLog => _logs[0];
 

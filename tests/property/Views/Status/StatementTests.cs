@@ -1,5 +1,6 @@
 using Drcm.Simulation.Cluster;
 using Drcm.Simulation.Cluster.Statements;
+using Drcm.StateMachine;
 using Xunit;
 
 namespace Drcm.Property.Tests.Views.Status;
@@ -65,6 +66,21 @@ public sealed class StatementTests
                 HasDatabase = !isPair,
             }.StoryOf((ulong)seed)
         );
+
+    [Fact]
+    public void Run_MostDaemonsAreDeadAndTheirHostsStayOn_RecordsTheOutage()
+    {
+        NodeId[] nodes = [new("n1"), new("n2")];
+        FaultStep[] steps =
+        [
+            .. nodes.Select(node => new FaultStep(TimeSpan.Zero, "kill-daemon", node, [], 9000)),
+            new(TimeSpan.Zero, "check-outages", nodes[0], [], 19_000),
+        ];
+
+        var world = Holds(new ClusterOptions { Nodes = 3 }.StoryOf(1) with { Steps = steps });
+
+        Assert.Contains("outage", world.Statements!.Counts.Keys);
+    }
 
     [Fact]
     public void Run_WithAndWithoutTheChecks_IsTheSame()

@@ -93,6 +93,8 @@ internal sealed partial class WorldHost
             MayGoSolo = _world.IsPair,
         };
         _core = BrokenNode.Of(options, Clock, this, _world.Rules);
+        if (_world.HasWallClocks)
+            _core.SetClock(Clock, DateTimeOffset.UnixEpoch + _world.Now);
         _core.LogMembersChanged(Clock, Log.MemberNames);
         if (_compactedAt > 0)
         {

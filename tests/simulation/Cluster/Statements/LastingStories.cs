@@ -14,6 +14,9 @@ internal static class LastingStories
     /// <summary>The remainder of the seeds whose fault ends, so that its outages can be measured.</summary>
     private const int OutageTurn = 4;
 
+    /// <summary>The remainder of those among them in which daemons die, and their hosts stay on.</summary>
+    private const int DaemonTurn = 14;
+
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(10);
 
@@ -26,7 +29,7 @@ internal static class LastingStories
         var random = new SplitMix64(story.Seed ^ 0x1F83D9AB);
         var nodes = Shuffled();
         if (story.Seed % 5 == OutageTurn)
-            return story with { Steps = Outage(random, nodes) };
+            return story with { Steps = Outage(random, nodes, isOfDaemons: story.Seed % 25 == DaemonTurn) };
         var isWish = random.Chance(0.3);
         var verb = isWish ? Wishes[random.Below(Wishes.Length)] : Faults[random.Below(Faults.Length)];
         var number = isWish || verb == "delay" ? random.Between(20, 150) : Lasting;
@@ -48,9 +51,11 @@ internal static class LastingStories
 
     /// <summary>Some hosts are cut off, or lose their power. One stays on: nothing records when the last one failed.
     /// </summary>
-    private static FaultStep[] Outage(SplitMix64 random, NodeId[] nodes)
+    private static FaultStep[] Outage(SplitMix64 random, NodeId[] nodes, bool isOfDaemons)
     {
         var (verb, time) = (random.Chance(0.5) ? "cut" : "power-off", random.Between(3000, 12_000));
+        if (isOfDaemons)
+            verb = "kill-daemon";
         return
         [
             new(Calm, "wait", nodes[0], [], 1),

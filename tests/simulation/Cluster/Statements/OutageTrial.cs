@@ -25,6 +25,7 @@ internal sealed class OutageTrial(StatementRules rules) : IAuditRows
                 .Select(s => s.Id),
         ];
         var down = slots.ToDictionary(slot => slot, _ => TimeSpan.Zero);
+        world.HasWallClocks = true;
         for (var time = TimeSpan.Zero; time < step.Duration; time += World.Step)
         {
             // Daemons date the end of a lease by their wall clock, which they have in no other run.
