@@ -35,6 +35,7 @@ internal static class UnconfirmedSlots
             return owned;
         var isTrusted =
             status.Cluster.HasQuorum
+            && !status.Nodes.Any(node => node.Name == status.Cluster.Node && node.Status == NodeStatus.Down)
             && !status.Nodes.Any(node => node.Name == owner.Id.Value && node.Doubt is not null);
         // A recovery has a quorum before the other nodes have reported what they released.
         if (seen.RecentReportOf(owner.Id) is not { } report)
@@ -43,7 +44,9 @@ internal static class UnconfirmedSlots
         {
             // A daemon that has not read of its own start does not know yet what it has. A quick restart stops nothing.
             var isQuick = isTrusted && report.BootId == owner.BootId;
-            return owned.Where(slot => !isQuick || (!report.HoldsExclusive && IsExclusive(seen.State, slot)));
+            // What depends on an exclusive resource is released with it.
+            var hasReleased = !report.HoldsExclusive && owned.Any(slot => IsExclusive(seen.State, slot));
+            return isQuick && !hasReleased ? [] : owned;
         }
         var reported = report.Slots.ToLookup(slot => slot.Slot);
         var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);
