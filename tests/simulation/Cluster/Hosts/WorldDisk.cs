@@ -13,6 +13,8 @@ internal sealed class WorldDisk
 
     public TimeSpan Slowness { get; set; }
 
+    public bool IsWriting => _writes.Count > 0;
+
     public bool IsFull(TimeSpan now) => now < _fullUntil;
 
     public void Fill(TimeSpan until) => _fullUntil = until;

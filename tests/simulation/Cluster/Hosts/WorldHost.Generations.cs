@@ -67,7 +67,8 @@ internal sealed partial class WorldHost
     {
         if (_takingOver is { } promises)
             TakeOver(promises);
-        if (_core is null || _beginning is not { } beginning || _world.Now < beginning.At)
+        // Like the daemon, it waits for a promise that is being written.
+        if (_core is null || _beginning is not { } beginning || _world.Now < beginning.At || _disk.IsWriting)
             return;
         _beginning = null;
         if (_disk.IsFull(_world.Now))
