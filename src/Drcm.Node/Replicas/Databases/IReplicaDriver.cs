@@ -11,11 +11,11 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <summary>The id of the server's main process; null: the server does not run.</summary>
     int? Server { get; }
 
-    /// <summary>Whether the order <see cref="StopReplica"/> is done, or nothing was ever ordered.</summary>
+    /// <summary>Whether the order <see cref="StopManaging"/> is done, or nothing was ever ordered.</summary>
     bool HasStopped { get; }
 
     /// <summary>Whether the query for the last report still waits for the server's answer.</summary>
-    bool IsAsking { get; }
+    bool IsQueryPending { get; }
 
     /// <summary>Whether the driver was opened before the database was initialised, so that it knows the files as they
     /// were then.</summary>
@@ -23,7 +23,7 @@ internal interface IReplicaDriver : IAsyncDisposable
 
     /// <summary>Whether initialisation is under way: orders have changed a server that ran without drcm, and the server
     /// has neither served as primary nor followed one since.</summary>
-    bool IsBeginning { get; }
+    bool IsInitUnderWay { get; }
 
     /// <summary>Whether the data directory holds an unrelated database. The driver leaves that database alone, and the
     /// node has no replica to report.</summary>
@@ -68,10 +68,10 @@ internal interface IReplicaDriver : IAsyncDisposable
     Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken);
 
     /// <summary>Stops the server for a restart: the current order starts it again.</summary>
-    void EndServer();
+    void StopForRestart();
 
     /// <summary>Makes the next order count as new, whatever its log index is.</summary>
-    void Forget();
+    void ForgetOrder();
 
     /// <summary>Shuts the server down cleanly, if drcm has started it. Called after the driver is disposed
     /// of.</summary>

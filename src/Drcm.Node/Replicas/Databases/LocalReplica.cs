@@ -48,7 +48,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     private volatile bool _isMaintained;
     private volatile bool _isStopping;
     private volatile bool _isStopWanted;
-    private volatile bool _isAnotherHistory;
+    private volatile bool _isLogReplaced;
     private volatile TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IReplicaDriver? _driver;
 
@@ -143,7 +143,7 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     /// <summary>Whether this primary has to stop now, because an operator has stopped its resource. So it stops after
     /// the resources that need it, and before those that it needs. The replicas receive its last WAL.</summary>
-    private bool StopsFirst => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
+    private bool StopsWithResource => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
 
     /// <summary>Passes the database's newest state in the cluster log to the loop.</summary>
     /// <param name="database">Null: the database is not initialised, and its server is left as it is.</param>
@@ -155,7 +155,7 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     /// <summary>Makes the driver forget its order, because the cluster log was replaced by another one, in which the
     /// same index may mean another order.</summary>
-    public void BeginAnew() => _isAnotherHistory = true;
+    public void BeginAnew() => _isLogReplaced = true;
 
     public void LookAgain()
     {
@@ -174,7 +174,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     public async Task UntilPrimaryStoppedAsync(CancellationToken cancellationToken)
     {
         LookAgain();
-        while (StopsFirst && _driver?.Server is not null)
+        while (StopsWithResource && _driver?.Server is not null)
             await NextPoll.WaitAsync(cancellationToken);
     }
 
@@ -184,7 +184,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     {
         var driver = ActiveDriver();
         var former = driver.Server;
-        driver.EndServer();
+        driver.StopForRestart();
         await UntilStreamingAsync(() => former != _server, cancellationToken);
         CheckSettings();
     }
@@ -235,6 +235,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
         var former = Report?.Copy;
+        // Without a driver, the data were not found. Giving them up lets the loop begin with a base backup.
         if (_database is not null && _driver is null)
             _servers.GiveUpReplica(Row);
         else
@@ -267,6 +268,7 @@ internal sealed class LocalReplica : IAsyncDisposable
             if (IsPrimary)
                 throw new ReplicaException($"{_self} has become the primary");
             var timeout = _driver?.Server is null ? 2 * LastingProblem.Timeout : ReloadTimeout;
+            // Only a problem that lasts ends the wait. A base backup may take any time.
             if (Report?.Copied is not null || Problem is not { } problem)
                 seen = Time.GetTimestamp();
             else if (Time.GetElapsedTime(seen) > timeout)
@@ -310,7 +312,7 @@ internal sealed class LocalReplica : IAsyncDisposable
                 var report = await _driver.ReportAsync(_end.Token);
                 SendOrder(_driver, report);
                 problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
-                See(report);
+                PublishReport(report);
             }
             catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
             {
@@ -338,7 +340,7 @@ internal sealed class LocalReplica : IAsyncDisposable
             && !isMaintained
             && (
                 (idle.IsMaintained && idle.MayHaveMoved)
-                || (_database is null ? idle.IsBeginning : idle.IsOpenedBeforeInit)
+                || (_database is null ? idle.IsInitUnderWay : idle.IsOpenedBeforeInit)
             )
         )
         {
@@ -373,15 +375,15 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     private void SendOrder(IReplicaDriver driver, ReplicaReport report)
     {
-        if (_isAnotherHistory)
-            driver.Forget();
-        _isAnotherHistory = false;
+        if (_isLogReplaced)
+            driver.ForgetOrder();
+        _isLogReplaced = false;
         if (_database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
             return;
         driver.Take(
             ReplicaOrders.Of(
                 _isStopping ? null
-                    : StopsFirst ? database with { IsStopped = true }
+                    : StopsWithResource ? database with { IsStopped = true }
                     : database,
                 _self,
                 report
@@ -389,8 +391,9 @@ internal sealed class LocalReplica : IAsyncDisposable
         );
     }
 
-    private void See(ReplicaReport report)
+    private void PublishReport(ReplicaReport report)
     {
+        // An unrelated database is no replica, so the last report is withdrawn.
         if (HasOtherDatabase)
         {
             if (Report is null)
@@ -433,7 +436,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     private TimeSpan NextPollInterval()
     {
         // The next poll itself waits for the pending answer.
-        if (_driver is { IsAsking: true })
+        if (_driver is { IsQueryPending: true })
             return PollIntervalMin;
         var wait = Time.GetElapsedTime(_changedAt) * PollBackoffFactor;
         return wait < PollIntervalMin ? PollIntervalMin

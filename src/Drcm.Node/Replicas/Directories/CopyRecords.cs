@@ -20,10 +20,10 @@ internal sealed record CopyPlace(CopyName Name, string Directory, string Rules =
 /// received. They decide whether a push has to set replaced files aside. Each record is a file beside those of
 /// <see cref="CopyHistory"/>, flushed before it counts. All members throw <see cref="IOException"/> or
 /// <see cref="UnauthorizedAccessException"/> if the spool or the directory fails. Thread-safe.</summary>
-/// <remarks>A push is one rsync run from the directory's owner to another node. A token is the log index that
-/// identifies one ownership. A lineage lists the tokens whose changes a directory has. A run is a period in which one
-/// node wrote under one token, boot and file system. A version is a run with the number of a push in it. The spool is
-/// drcm's state directory.</remarks>
+/// <remarks>A push is one rsync run from the directory's owner to another node, and gives the content a version. A
+/// record is a lower and an upper bound of the content: the versions that it includes (<c>AtLeast</c>), and the one
+/// beyond which it has nothing (<c>AtMost</c>). A push loses nothing if the sender's lower bound covers the receiver's
+/// upper bound. A token identifies one ownership; the spool is drcm's state directory.</remarks>
 internal sealed class CopyRecords(string folder, Action<string, string> store)
 {
     /// <summary>The most directories that one list may have. Each needs a file in the spool.</summary>
@@ -82,7 +82,9 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         }
         catch (IOException) when (Of(place) is { } stored)
         {
-            // A full spool makes a node hand over, and must not prevent the last push. Each such push is a new run.
+            // A full spool makes a node hand over, and must not prevent the last push.
+            // The push's number cannot be stored, and must not be used twice. Any stage before Writing, here Received,
+            // makes the record begin a new series of versions under a random name.
             var ended = stored with { Stage = CopyStage.Received };
             return CopyVersion.TextOf(ended.Pushing(token, facts, NewName()).AtLeast);
         }

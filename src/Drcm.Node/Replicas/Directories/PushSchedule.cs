@@ -32,7 +32,7 @@ internal sealed class PushSchedule
     public void Begin(NodeId to, LogIndex token, LogIndex epoch) =>
         _lastAttempts[to] = new Attempt(token, epoch, MonotonicClock.Now, IsSoonAgain: false);
 
-    public void SoonAgain(NodeId to) => _lastAttempts[to] = _lastAttempts[to] with { IsSoonAgain = true };
+    public void RetrySoon(NodeId to) => _lastAttempts[to] = _lastAttempts[to] with { IsSoonAgain = true };
 
     private sealed record Attempt(LogIndex Token, LogIndex Epoch, TimeSpan BeganAt, bool IsSoonAgain);
 }

@@ -140,6 +140,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         }
         if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null)
             return;
+        // A push of this row still runs.
         if (schedule.Busy.CurrentCount == 0)
             return;
         var targets = PushRule
@@ -201,7 +202,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                     if (!isReported)
                         Results.ForgetReported(row.Name, target);
                     if (!isReported || result.Outcome == PushOutcome.Refused)
-                        schedule.SoonAgain(target);
+                        schedule.RetrySoon(target);
                 }
             }
             finally

@@ -28,7 +28,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (bool? IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _reserved = new(StringComparer.Ordinal);
 
     /// <summary>What <see cref="Changed"/> last received. Default: the first poll is not over, so the node has reported
     /// that it knows nothing.</summary>
@@ -59,9 +59,9 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <see cref="Release"/>.</summary>
     /// <param name="why">A clause for the status.</param>
     /// <returns>False: another command has reserved the resource.</returns>
-    public bool TryHold(string disk, string why) => _held.TryAdd(disk, why);
+    public bool TryReserve(string disk, string why) => _reserved.TryAdd(disk, why);
 
-    public void Release(string disk) => _held.TryRemove(disk, out _);
+    public void Release(string disk) => _reserved.TryRemove(disk, out _);
 
     /// <summary>Whether a file system of this node is on the resource, or has been.</summary>
     public bool Watches(string disk)
@@ -74,7 +74,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     public bool WasPrimary(string disk)
     {
         lock (_watches)
-            return !_held.ContainsKey(disk) && _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
+            return !_reserved.ContainsKey(disk) && _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -122,14 +122,14 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 IsLeading(),
                 isDue
             );
-            if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why)
+            if ((_reserved.GetValueOrDefault(disk) ?? watch.Fault) is { } why)
                 unfit.Add(new UnfitReport(DiskSource.NameOf(disk), why));
             if (watch.Seen is not { } seen)
             {
                 _guards.Remove(disk);
                 continue;
             }
-            if (watch.MayThaw)
+            if (watch.MayResumeWrites)
                 await programs.ResumeAsync(seen, cancellationToken);
             foreach (var report in news)
                 await SendReportAsync(report, cancellationToken);
@@ -199,6 +199,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
         if (reportsFencing)
             _guards[disk] = (isGuarded, own?.Token);
+        // Only the owner reports, and only a definite result that contradicts the log.
         if (own is null || isGuarded != !isLogged)
             return;
         var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;

@@ -14,7 +14,7 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A line for the operator, with the commands that lift the mark.</summary>
-    public static string Stays(string disk, string node, string why) =>
+    public static string ManualLiftAdvice(string disk, string node, string why) =>
         $"DRBD still calls that copy Outdated ({why}); on {node}: drbdadm primary --force {disk}; "
         + $"drbdadm secondary {disk}";
 
@@ -29,10 +29,11 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
                 is not { Disk: DrbdState.Outdated, IsPrimary: false } seen
         )
             return "";
+        // A peer with current data makes the loss needless: DRBD copies from it.
         if (seen.Peers.Any(p => p.IsCurrent))
             return $"DRBD on {self} has connected to a newer copy of {disk}, so its own mark stays until "
                 + "it has copied that";
-        if (!monitor.TryHold(disk, $"drcm drbd accept-loss still works on {disk}"))
+        if (!monitor.TryReserve(disk, $"drcm drbd accept-loss still works on {disk}"))
             return $"another command still works on {disk} on {self}";
         try
         {
@@ -40,7 +41,7 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
             // Of several volumes, some may be primary also after a failure.
             var demoteError = await DemoteAsync(disk, seen);
             return problem is not null
-                ? Stays(disk, self.Value, problem)
+                ? ManualLiftAdvice(disk, self.Value, problem)
                 : $"DRBD on {self} no longer calls that copy "
                     + $"Outdated{(demoteError is null ? "" : $", but the host is still primary: {demoteError}")}";
         }

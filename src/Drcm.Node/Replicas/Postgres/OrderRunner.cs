@@ -11,42 +11,41 @@ namespace Drcm.Node.Replicas.Postgres;
 
 /// <summary>Carries out one order of the log at a time on the local server, mostly through <see cref="FollowOrders"/>
 /// and <see cref="PrimaryOrders"/>. Also runs the periodic check between orders.</summary>
-/// <remarks>An order is what the cluster log demands of this server, such as to follow, to serve, or to detach (stop
-/// receiving WAL for a takeover). <c>_hold</c> is maintenance mode. <c>Holds</c> are pauses and delays of the WAL
-/// replay. Limits are settings such as <c>max_connections</c>, for which a replica needs at least its primary's values.
-/// Foreign servers and data are those without drcm's settings.</remarks>
+/// <remarks>An order is the state that the cluster log demands of this server, such as to follow, to serve, or to
+/// detach (stop receiving WAL for a takeover). It may be interrupted and repeated at any point. So each run first
+/// clears what an earlier run or an administrator has left, and only then changes the role.</remarks>
 internal sealed class OrderRunner
 {
     private readonly ReplicaContext _context;
     private readonly LocalSession _local;
-    private readonly MaintenanceHold _hold;
+    private readonly MaintenanceHold _maintenance;
     private readonly ServerUpkeep _upkeep;
     private readonly WorkState _state;
     private readonly OwnServer _own;
-    private readonly FollowOrders _replica;
-    private readonly PrimaryOrders _primary;
-    private readonly StalledReplay _replay;
-    private readonly LostFiles _lost;
+    private readonly FollowOrders _followOrders;
+    private readonly PrimaryOrders _primaryOrders;
+    private readonly StalledReplay _stalledReplay;
+    private readonly LostFiles _lostFiles;
     private bool _hasRun;
 
     public OrderRunner(
         ReplicaContext context,
         LocalSession local,
-        MaintenanceHold hold,
+        MaintenanceHold maintenance,
         ServerUpkeep upkeep,
         WorkState state
     )
     {
-        (_context, _local, _hold, _upkeep, _state) = (context, local, hold, upkeep, state);
-        _own = new OwnServer(context, local, hold, upkeep.Archive);
-        _replica = new FollowOrders(context, local, hold, _own, state, upkeep.Removal);
-        _primary = new PrimaryOrders(context, local, upkeep, _own, state);
-        _replay = new StalledReplay(context);
-        _lost = new LostFiles(context, hold, _own);
+        (_context, _local, _maintenance, _upkeep, _state) = (context, local, maintenance, upkeep, state);
+        _own = new OwnServer(context, local, maintenance, upkeep.Archive);
+        _followOrders = new FollowOrders(context, local, maintenance, _own, state, upkeep.Removal);
+        _primaryOrders = new PrimaryOrders(context, local, upkeep, _own, state);
+        _stalledReplay = new StalledReplay(context);
+        _lostFiles = new LostFiles(context, maintenance, _own);
     }
 
     /// <summary>Why a replica replays nothing, as a clause; null: it does.</summary>
-    public string? ReplayProblem => _own.Holds.Left ?? _replay.Problem;
+    public string? ReplayProblem => _own.ReplayPauses.LeftForMaintenance ?? _stalledReplay.Problem;
 
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
@@ -56,41 +55,46 @@ internal sealed class OrderRunner
         if (order is Follow)
             (_state.FailedPromotion, _state.Pause) = (null, null);
         _state.KeepOnlyFailedPromotion();
-        await new RestoredExchange(_context).RunAsync(order, _hold, cancellationToken);
-        if (order is StopReplica && _replica.Other.MayBeThere)
+        // If the log has chosen restored data on this node, they take the place of the present data first.
+        await new RestoredExchange(_context).RunAsync(order, _maintenance, cancellationToken);
+        // An unrelated database is not drcm's to stop: only drcm's own records go.
+        if (order is StopManaging && _followOrders.OtherDatabase.MayBeInDataDirectory)
         {
             ForgetReplica();
             return;
         }
-        if (order is not StopReplica)
-            await _replica.Other.BeforeOrderAsync(order, cancellationToken);
+        if (order is not StopManaging)
+            await _followOrders.OtherDatabase.RefuseWithoutConsentAsync(order, cancellationToken);
+        // The data of a stopped server may have been exchanged, so they have to be compared again.
         if (_own.Server.Running is { } server)
             await PrepareRunningServerAsync(server);
         else
-            _own.Origin.IsCompared = false;
+            _own.HistoryCheck.IsComparedWithPrimary = false;
         _hasRun = true;
-        await new ForeignServer(_context, _own.Server, _hold).EndAsync(order, cancellationToken);
+        // A server that was started without drcm's settings cannot carry out an order.
+        await new ForeignServer(_context, _own.Server, _maintenance).EndAsync(order, cancellationToken);
         // Without new sessions, no list of synchronous replicas is proven and no switchover is made. The stop leads to
         // a takeover.
         if (
             order is Serve or DemoteForSwitchover
-            && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken)
+            && await _lostFiles.StopServerIfNeededAsync(mayLackSocket: false, cancellationToken)
         )
             throw new DatabaseException("PostgreSQL does not run");
-        if (order is Follow && !_hold.IsOn)
-            await _upkeep.Shared.BeginAsync(cancellationToken);
+        if (order is Follow && !_maintenance.IsOn)
+            await _upkeep.SettingsRollout.BeginAsync(cancellationToken);
+        // A pending reinit needs a primary to copy from, so any other order ends it.
         if (order is not Follow)
-            _state.TakeReplacement()?.SetResult(WorkState.Interrupted);
+            _state.TakeReinitRequest()?.SetResult(WorkState.Interrupted);
         await (
             order switch
             {
-                Follow follow => _replica.FollowAsync(follow, cancellationToken),
-                DetachReplica detach => _replica.DetachForTakeoverAsync(detach, cancellationToken),
-                Promote promote => _primary.PromoteAsync(promote),
-                Serve serve => _primary.ServeAsync(serve, cancellationToken),
-                DemoteForSwitchover switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
+                Follow follow => _followOrders.FollowAsync(follow, cancellationToken),
+                DetachReplica detach => _followOrders.DetachForTakeoverAsync(detach, cancellationToken),
+                Promote promote => _primaryOrders.PromoteAsync(promote),
+                Serve serve => _primaryOrders.ServeAsync(serve, cancellationToken),
+                DemoteForSwitchover switchOver => _primaryOrders.SwitchOverAsync(switchOver, cancellationToken),
                 StayStopped => StayStoppedAsync(cancellationToken),
-                StopReplica => LeaveAsync(cancellationToken),
+                StopManaging => StopManagingAsync(cancellationToken),
                 _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
             }
         );
@@ -102,31 +106,33 @@ internal sealed class OrderRunner
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
+        // A detached replica may accept no session until it gets more WAL, and the checks need one.
         if (order is DetachReplica && !_own.Running.IsReady)
             return;
         if (order is Follow)
-            await _replica.RefuseWithoutTablespaceAsync(cancellationToken);
+            await _followOrders.RefuseWithoutTablespaceAsync(cancellationToken);
         // The order is repeated for a server that has ended.
-        if (await _lost.StopsServerAsync(mayLackSocket: order is not (Follow or DetachReplica), cancellationToken))
+        if (await _lostFiles.StopServerIfNeededAsync(mayLackSocket: order is not (Follow or DetachReplica), cancellationToken))
             return;
-        var gone = await _lost.FindAsync(_own.Running, cancellationToken);
+        var gone = await _lostFiles.FindAsync(_own.Running, cancellationToken);
         var session = await _local.GetAsync(cancellationToken);
+        // The replay pauses if a limit such as max_connections is below the primary's. The next start raises it.
         if (order is Follow or DetachReplica && await _own.Limits.IsReplayPausedAsync(session, cancellationToken))
         {
             await _own.StopAtOnceAsync();
             return;
         }
         if (order is Follow or DetachReplica)
-            await _own.Holds.EndAsync(session, cancellationToken);
-        _own.EndOverrides();
-        var access = await _upkeep.KeepAccessAsync(session, cancellationToken);
+            await _own.ReplayPauses.EndAsync(session, cancellationToken);
+        _own.UndoOverridingSettings();
+        var access = await _upkeep.UpdateAccessRulesAsync(session, cancellationToken);
         if (order is Follow follow)
         {
-            await _replica.StreamAsync(follow, cancellationToken);
-            await _replay.CheckAsync(await _local.GetAsync(cancellationToken), cancellationToken);
+            await _followOrders.StreamAsync(follow, cancellationToken);
+            await _stalledReplay.CheckAsync(await _local.GetAsync(cancellationToken), cancellationToken);
         }
         if (order is Serve or Follow)
-            await _upkeep.Shared.KeepAsync(order, await _local.GetAsync(cancellationToken), cancellationToken);
+            await _upkeep.SettingsRollout.KeepAsync(order, await _local.GetAsync(cancellationToken), cancellationToken);
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
         var lostFile = gone is null ? null : $"{gone}; {remedy} makes it again";
         _state.SetCheckResult([
@@ -134,7 +140,7 @@ internal sealed class OrderRunner
             .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, access),
             .. await _upkeep.RunAsync(order, session, cancellationToken),
         ]);
-        await _upkeep.TidyAsync(cancellationToken);
+        await _upkeep.SetAsideUnusedRestoresAsync(cancellationToken);
     }
 
     /// <summary>Clears what an interrupted order has left on a running server.</summary>
@@ -152,7 +158,7 @@ internal sealed class OrderRunner
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
-        if (_hold.IsOn || _own.Server.Running is not { } server)
+        if (_maintenance.IsOn || _own.Server.Running is not { } server)
             return;
         await _own.Server.StopAsync(cancellationToken);
         // Store the final WAL position, so that a later return to an older snapshot is noticed (rule 11 of
@@ -160,17 +166,17 @@ internal sealed class OrderRunner
         if (
             server.IsPrimary
             && ControlFile.Of(_context.Files) is { IsStoppedPrimary: true } control
-            && _context.Memory.Stored is { Known.Timeline: > 0 } memory
+            && _context.StateFile.Stored is { Known.Timeline: > 0 } stored
         )
-            _context.Memory.Know(memory.Name, memory.Known with { Position = control.Checkpoint });
-        if (server.IsPrimary && _upkeep.Shared.Report.HasLowerLimit)
+            _context.StateFile.StoreWalEnd(stored.Name, stored.Known with { Position = control.Checkpoint });
+        if (server.IsPrimary && _upkeep.SettingsRollout.Report.HasLowerLimit)
             await LimitLowering.RunAsync(_context);
         _upkeep.Archive.NoteStop();
     }
 
     /// <summary>Stops the server, and removes drcm's settings, slots and stored state. The data then count as foreign,
     /// because they may change before the node has this database again.</summary>
-    private async Task LeaveAsync(CancellationToken cancellationToken)
+    private async Task StopManagingAsync(CancellationToken cancellationToken)
     {
         _state.ClearCheckResult();
         var isPrimary = _own.Server.Running is { IsPrimary: true };
@@ -189,7 +195,7 @@ internal sealed class OrderRunner
     private void ForgetReplica()
     {
         new FormerServer(_context).Forget();
-        _context.Memory.BeginAnew();
+        _context.StateFile.BeginAnew();
         _context.Settings.Forget();
         _context.Agreement.Forget();
     }

@@ -44,7 +44,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private readonly TablespaceWatch _tablespace;
     private readonly ReplicaCrashes _crashes;
     private readonly LostPrimary _lostPrimary;
-    private readonly MaintenanceHold _hold = new();
+    private readonly MaintenanceHold _maintenance = new();
     private readonly DatabaseServer _server;
     private readonly Upgrader _upgrader;
 
@@ -54,7 +54,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private CancellationTokenSource _cancel = new();
     private Task _running = Task.CompletedTask;
     private readonly ReplayDelay _delay = new();
-    private volatile ReplicaOrder? _done;
+    private volatile ReplicaOrder? _completedOrder;
     private volatile bool _hasFailedToBegin;
     private volatile string? _whyDiskFull;
     private bool _isToRepeat;
@@ -74,17 +74,17 @@ internal sealed class PostgresDriver : IReplicaDriver
         _context = context;
         _workSession = new LocalSession(context.Files);
         _watch = new ServerWatch(context);
-        _hangWatch = new HangWatch(context, _hold);
+        _hangWatch = new HangWatch(context, _maintenance);
         _tablespace = new TablespaceWatch(context.Files);
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
         _lostPrimary = new LostPrimary(context);
         _server = new DatabaseServer(context.Files);
-        _upkeep = new ServerUpkeep(context, _hold);
+        _upkeep = new ServerUpkeep(context, _maintenance);
         _upgrader = new Upgrader(context, _dataLock, () =>
-            _order is StayStopped && _done is StayStopped stop ? stop.Entry : null
+            _order is StayStopped && _completedOrder is StayStopped stop ? stop.Entry : null
         );
         _state = new WorkState(context.Time, () => Progressed?.Invoke());
-        _runner = new OrderRunner(context, _workSession, _hold, _upkeep, _state);
+        _runner = new OrderRunner(context, _workSession, _maintenance, _upkeep, _state);
     }
 
     /// <summary>Called when the next report will tell something new.</summary>
@@ -104,7 +104,7 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public int? Server => _server.Running?.Id;
 
-    public bool HasStopped => _order is null || (_order is StopReplica && _running.IsCompleted);
+    public bool HasStopped => _order is null || (_order is StopManaging && _running.IsCompleted);
 
     public IReadOnlyList<ReplicaProblem> Problems =>
         [
@@ -127,18 +127,18 @@ internal sealed class PostgresDriver : IReplicaDriver
             ),
         ];
 
-    public bool HasLowerLimit => _upkeep.Shared.Report.HasLowerLimit;
+    public bool HasLowerLimit => _upkeep.SettingsRollout.Report.HasLowerLimit;
 
-    public bool IsAsking => _watch.IsAsking;
+    public bool IsQueryPending => _watch.IsQueryPending;
 
-    public bool IsBeginning => new FormerServer(_context).IsNoted;
+    public bool IsInitUnderWay => new FormerServer(_context).IsNoted;
 
     public bool HasOtherDatabase => _state.HasOtherDatabase;
 
     public bool IsMaintained
     {
-        get => _hold.IsOn;
-        set => _hold.IsOn = value;
+        get => _maintenance.IsOn;
+        set => _maintenance.IsOn = value;
     }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
@@ -154,11 +154,12 @@ internal sealed class PostgresDriver : IReplicaDriver
             && !Interlocked.Exchange(ref _isToRepeat, false)
             && (tls == _tls || order is not Follow);
         _tls = tls;
-        if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order)))
+        if (isSame && !(ReferenceEquals(_completedOrder, _order) && IsUndone(order)))
             return;
+        // The same order gets here only if it was undone. A replica that is gone without drcm's doing has crashed.
         if (!isSame)
             _unconnectedAt = 0;
-        else if (order is Follow && _hold is { IsOn: false, MayStart: false } && Server is null)
+        else if (order is Follow && _maintenance is { IsOn: false, MayStart: false } && Server is null)
             _crashes.Count();
         _order = order;
         _cancel.Cancel();
@@ -167,13 +168,13 @@ internal sealed class PostgresDriver : IReplicaDriver
     }
 
     /// <summary>Tells the server to stop. When it has, the next <see cref="Take"/> starts it again.</summary>
-    public void EndServer()
+    public void StopForRestart()
     {
-        _hold.MayStart = true;
+        _maintenance.MayStart = true;
         _server.End();
     }
 
-    public Task<string?> ReloadAsync() => _upkeep.Shared.ReloadAsync();
+    public Task<string?> ReloadAsync() => _upkeep.SettingsRollout.ReloadAsync();
 
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
@@ -183,13 +184,13 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public Task<string?> ReplaceAsync()
     {
-        var replaced = _state.AskReplacementAsync();
+        var replaced = _state.RequestReinitAsync();
         Volatile.Write(ref _isToRepeat, true);
         return replaced;
     }
 
     /// <summary>Forgets the last order, so that the next one is carried out even if it is the same.</summary>
-    public void Forget() => _order = null;
+    public void ForgetOrder() => _order = null;
 
     /// <exception cref="IOException">The state of the replica cannot be stored. Without that, nothing may be
     /// reported.</exception>
@@ -200,11 +201,11 @@ internal sealed class PostgresDriver : IReplicaDriver
             await _running;
         // The stored state is read first, because a promotion is in the progress before it is stored. Read the other
         // way round, a promotion could look like a stopped primary.
-        var before = _context.Memory.Stored;
+        var before = _context.StateFile.Stored;
         // The copy's name is read after the progress, so that the progress of replaced data is not reported under the
         // new name, nor the reverse.
         var progress = _state.Progress;
-        var copy = _context.Memory.Stored.Name;
+        var copy = _context.StateFile.Stored.Name;
         var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;
         var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
         await _state.PortClosed;
@@ -212,12 +213,12 @@ internal sealed class PostgresDriver : IReplicaDriver
         if (facts is { IsPrimary: false })
             await UpdatePrimaryReportAsync(cancellationToken);
         if (facts is not null)
-            _context.Memory.Know(copy, facts.Known);
-        var stored = _context.Memory.Stored;
+            _context.StateFile.StoreWalEnd(copy, facts.Known);
+        var stored = _context.StateFile.Stored;
         if (facts is { IsStreaming: true })
             _unconnectedAt = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
-        else if (_unconnectedAt == 0 && !_watch.IsAsking)
+        else if (_unconnectedAt == 0 && !_watch.IsQueryPending)
             _unconnectedAt = _context.Time.GetTimestamp();
         var isPrimary = facts is { IsPrimary: true };
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
@@ -266,7 +267,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             ? $"PostgreSQL hangs: it has not answered for {_context.HungAfter().TotalSeconds:0} s (hang_timeout)"
             : null;
 
-    private string? WhyTablespaceMissing => _state.Progress.IsReturning ? null : _tablespace.Problem;
+    private string? WhyTablespaceMissing => _state.Progress.IsRejoining ? null : _tablespace.Problem;
 
     private ReplicaProblem[] DifferencesFromPrimary(bool isFollowing)
     {
@@ -274,7 +275,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         return
         [
             .. ReplicaProblem.IfAny(ProblemCode.ReplayStalled, differs, isFollowing ? _runner.ReplayProblem : null),
-            .. ReplicaProblem.IfAny(ProblemCode.Settings, differs, _upkeep.Unlike),
+            .. ReplicaProblem.IfAny(ProblemCode.Settings, differs, _upkeep.DifferenceFromPrimary),
             .. ReplicaProblem.IfAny(ProblemCode.ReplicationSlots, differs, isFollowing ? _upkeep.Slots.Lacking : null),
         ];
     }
@@ -283,7 +284,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private WalEnd EndOf(OrderProgress progress, ServerFacts? facts, StoredReplica stored)
     {
         // Without a primary, a replica shows only what it has replayed.
-        var end = progress.Silent
+        var end = progress.FinalWalEnd
             ?? facts switch
             {
                 { End.Timeline: > 0 } => facts.End,
@@ -317,12 +318,12 @@ internal sealed class PostgresDriver : IReplicaDriver
         report with
         {
             Entry = progress.Entry,
-            IsSilent = progress.Silent is not null && facts is not { IsPrimary: true },
+            IsSilent = progress.FinalWalEnd is not null && facts is not { IsPrimary: true },
             Receipt = StreamStateOf(progress, facts),
             ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
             Replayed = facts?.Replayed ?? 0,
             DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
-            Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
+            Copied = progress.IsRejoining ? (int)(100 * _state.Copied) : null,
         };
 
     private ReplicaReport WithPrimaryFacts(ReplicaReport report, OrderProgress progress) =>
@@ -363,7 +364,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// or somebody has started a stopped server.</summary>
     private bool IsUndone(ReplicaOrder order) =>
         order is StayStopped
-            ? !_hold.IsOn && _server.Running is not null
+            ? !_maintenance.IsOn && _server.Running is not null
             : order is Follow or DetachReplica
                 && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
 
@@ -381,7 +382,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         facts switch
         {
             { IsStreaming: true } => StreamState.Streaming,
-            _ when progress.IsReturning => StreamState.Lost,
+            _ when progress.IsRejoining => StreamState.Lost,
             _ when _unconnectedAt is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter =>
                 StreamState.Lost,
             _ => StreamState.Waiting,
@@ -398,9 +399,9 @@ internal sealed class PostgresDriver : IReplicaDriver
             var isCostly = false;
             try
             {
-                if (!HasGivenUp || order is StopReplica)
+                if (!HasGivenUp || order is StopManaging)
                     await StepUnderLockAsync(order, cancellationToken);
-                if (order is StopReplica)
+                if (order is StopManaging)
                     return;
             }
             catch (Exception e)
@@ -414,7 +415,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             }
             retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
             Progressed?.Invoke();
-            var pause = ReferenceEquals(_done, order) && !isCostly ? UpkeepInterval : retry;
+            var pause = ReferenceEquals(_completedOrder, order) && !isCostly ? UpkeepInterval : retry;
             await Task.Delay(pause, _context.Time, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
         }
     }
@@ -441,14 +442,14 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     private async Task StepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        if (!ReferenceEquals(_done, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
+        if (!ReferenceEquals(_completedOrder, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
         {
             (_state.LastError, _hasFailedToBegin) = (whyHung, _hangWatch.MayGiveUp);
             return;
         }
-        _done = order;
+        _completedOrder = order;
         _state.LastError = null;
-        if (order is not (StopReplica or StayStopped))
+        if (order is not (StopManaging or StayStopped))
             await _runner.RunUpkeepAsync(order, cancellationToken);
     }
 

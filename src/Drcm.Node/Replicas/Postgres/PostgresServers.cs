@@ -30,7 +30,7 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
             if (!isMaintained)
                 await new FormerServer(context).PutBackAsync(cancellationToken);
             // What the node remembers is about a former database of that name.
-            context.Memory.BeginAnew();
+            context.StateFile.BeginAnew();
             context.Settings.Forget();
         }
         _ = BestEffort.Do(() => KeptData.SetAsideUnrecorded(context));

@@ -118,7 +118,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return $"DRBD reaches no {setup.Hosts.First(h => h.Node != Node).Hostname}; open TCP port {setup.Port} "
                 + "between the hosts";
         _created = "";
-        _ = monitor.TryHold(setup.Name, StillWorks(setup));
+        _ = monitor.TryReserve(setup.Name, StillWorks(setup));
         try
         {
             var problem = await DoAsync(["drbdadm", "primary", "--force", setup.Name], cancellationToken)
@@ -170,7 +170,7 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     /// back at once.</summary>
     private async Task StayBehindAsync(string run, DrbdSetup setup)
     {
-        if (!monitor.TryHold(setup.Name, StillWorks(setup)))
+        if (!monitor.TryReserve(setup.Name, StillWorks(setup)))
             return;
         var (began, first) = (Stopwatch.GetTimestamp(), new NodeId(setup.Hosts[0].Node));
         while (

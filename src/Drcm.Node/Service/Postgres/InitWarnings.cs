@@ -102,7 +102,7 @@ internal static class InitWarnings
                     + "If you use pgBackRest, change pg1-path to that, or each backup fails"
             );
         }
-        found.AddRange(new ServerEnvironment(files).Ending(server));
+        found.AddRange(new ServerEnvironment(files).WarningsOfLostSettings(server));
         return found.ToImmutable();
     }
 

@@ -171,7 +171,7 @@ internal static class Switchovers
             plan.Emit(
                 new DatabaseMoveOrdered(database.Name, database.Last.At, node, target.Copy),
                 $"{CauseText.Why(cause, names)}: {database.Last.Node} hands {name} over to {node}"
-                    + DatabaseView.SlotsLeft(primaries.ReportOf(database.Last.Node, database.Name))
+                    + DatabaseView.LostSlotsClause(primaries.ReportOf(database.Last.Node, database.Name))
             );
         }
     }

@@ -49,5 +49,6 @@ public sealed record DemoteForSwitchover(LogIndex Entry, string To) : ReplicaOrd
 /// <summary>Shut PostgreSQL down cleanly, and keep it stopped. The copy keeps its name and its settings.</summary>
 public sealed record StayStopped(LogIndex Entry) : ReplicaOrder(Entry);
 
-/// <summary>The database is not configured, or not for this node: stop PostgreSQL.</summary>
-public sealed record StopReplica(LogIndex Entry) : ReplicaOrder(Entry);
+/// <summary>The database is not configured, or not for this node: stop PostgreSQL, and remove drcm's settings, slots
+/// and stored state. The data stay.</summary>
+public sealed record StopManaging(LogIndex Entry) : ReplicaOrder(Entry);

@@ -38,7 +38,7 @@ public sealed record RejoinFacts
     public bool HasRunByHand { get; init; }
 
     /// <summary>The data were compared with those of a primary, and nobody else has run them since.</summary>
-    public bool IsCompared { get; init; }
+    public bool IsComparedWithPrimary { get; init; }
 
     /// <summary>The result of <see cref="RejoinStep.Identify"/>; null: that step is not done.</summary>
     public bool? IsReplicaOfPrimary { get; init; }

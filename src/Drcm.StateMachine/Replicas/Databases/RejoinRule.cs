@@ -28,7 +28,7 @@ public static class RejoinRule
                 order,
                 facts with
                 {
-                    IsCompared = false,
+                    IsComparedWithPrimary = false,
                 },
                 ReplaceReason.GivenUp
             ),
@@ -48,7 +48,7 @@ public static class RejoinRule
             return Replace(order, facts, ReplaceReason.GivenUp);
         if (Lineage.Contains(order.History, end))
             return new(RejoinStep.Keep);
-        if (!facts.IsCompared)
+        if (!facts.IsComparedWithPrimary)
             return new(RejoinStep.Retry);
         // A rewind keeps nothing but the diverged WAL.
         var former = FateOf(order, facts, DataFate.Retired);
@@ -69,12 +69,12 @@ public static class RejoinRule
                 order,
                 facts with
                 {
-                    IsCompared = facts.HasKnownPosition,
+                    IsComparedWithPrimary = facts.HasKnownPosition,
                 },
                 DataFate.Retired
             ),
-            ReplaceReason.StaleRewind => FateOf(order, facts with { IsCompared = true }, DataFate.Older),
-            ReplaceReason.Unusable => FateOf(order, facts with { IsCompared = false }, DataFate.Retired),
+            ReplaceReason.StaleRewind => FateOf(order, facts with { IsComparedWithPrimary = true }, DataFate.Older),
+            ReplaceReason.Unusable => FateOf(order, facts with { IsComparedWithPrimary = false }, DataFate.Retired),
             ReplaceReason.WalRemoved => FateOf(order, facts, DataFate.Older),
             _ => FateOf(order, facts, DataFate.Retired),
         };
@@ -86,7 +86,7 @@ public static class RejoinRule
     private static FormerData FateOf(Follow order, RejoinFacts facts, DataFate ifProven) =>
         facts switch
         {
-            { IsForeign: true, IsCompared: false } => NoReplica,
+            { IsForeign: true, IsComparedWithPrimary: false } => NoReplica,
             { HasRunByHand: true } => FormerData.Kept(
                 "somebody has run them as a primary, so they may have commits that no other node has"
             ),
@@ -96,7 +96,7 @@ public static class RejoinRule
             { IsGivenUp: true } => FormerData.Kept(
                 "they are from before a restore or an accepted loss, and may have the lost commits"
             ),
-            { IsCompared: true } => new(ifProven, $"{order.Primary} has every acknowledged commit"),
+            { IsComparedWithPrimary: true } => new(ifProven, $"{order.Primary} has every acknowledged commit"),
             _ => FormerData.Kept("drcm could not compare them with those of the primary"),
         };
 }

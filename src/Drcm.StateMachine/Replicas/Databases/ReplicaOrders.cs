@@ -15,7 +15,7 @@ public static class ReplicaOrders
     /// <param name="own">The node's present report about its replica.</param>
     public static ReplicaOrder Of(DatabaseState? database, NodeId self, ReplicaReport own) =>
         database is null
-            ? new StopReplica(LogIndex.None)
+            ? new StopManaging(LogIndex.None)
             : OrderOf(database, self, own) with
             {
                 Loss = database.Loss,

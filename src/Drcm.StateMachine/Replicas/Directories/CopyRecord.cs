@@ -27,10 +27,10 @@ public sealed record DirectoryFacts(string Place, string Mount, long Now, bool I
 
 /// <summary>What a node knows about its copy of one directory: an upper and a lower bound of the content. Each change
 /// has to be on disk before the push that it describes begins (docs/internals/replicas.md, Directories).</summary>
-/// <remarks>A push is one rsync run from the directory's owner to another node. A token is the log index that
-/// identifies one ownership. A lineage lists the tokens whose changes a copy has. A run is a period in which one node
-/// wrote under one token, boot and file system. A version is a run with the number of a push in it. The bounds show
-/// whether a push would overwrite files that exist only here, and so has to keep them.</remarks>
+/// <remarks>A push (one rsync run from the owner to another node) loses nothing if the sender's lower bound covers the
+/// receiver's upper bound. Otherwise it has to keep the files that it replaces. The bounds are versions: the number of
+/// a push within a run, a period in which one node wrote under one ownership (token), boot and file system. A lineage
+/// lists the tokens whose changes a copy has.</remarks>
 public sealed record CopyRecord
 {
     /// <summary>The fencing token of the last push. The record knows nothing of writes under a later token.</summary>

@@ -35,7 +35,7 @@ public sealed class DiskWatch(NodeId self, string disk)
     public string? Fault { get; private set; }
 
     /// <summary>The handler is dead, and the log lets the frozen writes continue.</summary>
-    public bool MayThaw { get; private set; }
+    public bool MayResumeWrites { get; private set; }
 
     /// <summary>Takes the result of one poll, and returns the reports for the leader.</summary>
     /// <param name="state">Read before the poll: DRBD's state must be newer than an outdated mark that it
@@ -53,7 +53,7 @@ public sealed class DiskWatch(NodeId self, string disk)
         bool isDue = true
     )
     {
-        MayThaw = false;
+        MayResumeWrites = false;
         var slot = state.Slots.GetValueOrDefault(id);
         ImmutableArray<NodeDefinition> others =
             state.Definition is { } definition && Topology.Of(definition).SlotOf(id) is { } topology
@@ -152,16 +152,16 @@ public sealed class DiskWatch(NodeId self, string disk)
             ? [Report(poll, DiskNews.Behind, self, poll.Slot.Token)]
             : [];
 
-    /// <summary>Does the work of a dead handler: reports the peer as outdated, and then sets <see cref="MayThaw"/>. The
-    /// kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from after the
-    /// freeze counts: this node may have had an earlier mark cleared, in an entry that it has not applied
-    /// yet.</summary>
+    /// <summary>Does the work of a dead handler: reports the peer as outdated, and then sets
+    /// <see cref="MayResumeWrites"/>. The kernel calls its handler once. If that was killed, the writes would stay
+    /// frozen. Only an entry from after the freeze counts: this node may have had an earlier mark cleared, in an entry
+    /// that it has not applied yet.</summary>
     private ImmutableArray<ReportDisk> Thaw(OwnDisk poll)
     {
         if (_frozenFor < HandlerPolls || poll.Others is not [var peer] || poll.Known.Outdated.ContainsKey(self))
             return [];
-        MayThaw = poll.Known.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
-        return MayThaw ? [] : [Report(poll, DiskNews.Outdated, peer.Id, poll.Slot.Token)];
+        MayResumeWrites = poll.Known.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
+        return MayResumeWrites ? [] : [Report(poll, DiskNews.Outdated, peer.Id, poll.Slot.Token)];
     }
 
     /// <summary>Reports that DRBD has lost its connection to the owner.</summary>

@@ -49,7 +49,7 @@ internal static class DiskVerb
         };
         foreach (var report in watch.See(state, slot, seen, isLeading: false))
             run.Tell(run.Cluster.Ask(report));
-        if (watch.MayThaw)
+        if (watch.MayResumeWrites)
             run.Write($"{node} lets its frozen writes continue");
         if (watch.Seen is { } known)
             host.Disks[disk] = known.ToReport(disk, run.Cluster.Now) with { IsGuarded = words is [.., "guarded"] };

@@ -84,7 +84,7 @@ public sealed class RejoinRuleTests
             "given-up" => facts with { IsGivenUp = true },
             "stray" => facts with { IsStray = true },
             "by-hand" => facts with { HasRunByHand = true },
-            "compared" => facts with { IsCompared = true },
+            "compared" => facts with { IsComparedWithPrimary = true },
             "asked" => facts with { HasAskedPrimary = true },
             "behind" => facts with { End = new WalEnd(2, 100) },
             "diverged" => facts with { End = new WalEnd(2, 101) },

@@ -135,7 +135,7 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
             _watch.See(state, slot.Id, seen, Host.Log.Leader == Host.Id, isDue),
             slot.IsPlacedOn(Host.Id)
         );
-        if (_watch.MayThaw)
+        if (_watch.MayResumeWrites)
             volume.Continue();
         if (isOwner && isDue && _watch.Seen is not null && DiskCluster.RecordIn(state).GuardedFor != slot.Token)
             news = news.Add(new ReportDisk(DiskNews.Guarded, DiskCluster.Disk, Host.Id, slot.Id, slot.Token));

@@ -30,7 +30,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
     public WalEnd? Silent { get; private set; }
 
     /// <summary>The copy has to be rewound or replaced.</summary>
-    public bool IsReturning { get; private set; }
+    public bool IsRejoining { get; private set; }
 
     /// <summary>A promotion is not cancelled.</summary>
     public bool IsPromoting { get; private set; }
@@ -39,11 +39,11 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     public void Begin(ReplicaOrder order)
     {
-        (Order, IsDone, Silent, IsReturning, _hasEndedReceiver) = (order, false, null, false, false);
+        (Order, IsDone, Silent, IsRejoining, _hasEndedReceiver) = (order, false, null, false, false);
         if (order is Follow)
             _pausedUntil = TimeSpan.Zero;
         if (!data.IsRunning)
-            _origin.IsCompared = false;
+            _origin.IsComparedWithPrimary = false;
     }
 
     public string Step() =>
@@ -85,7 +85,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
                 return why;
             if (!IsGivenUp(order))
                 _origin.CheckAhead(order);
-            step = RejoinRule.Decide(order, ReadFacts(order) with { HasAskedPrimary = true, IsCompared = true }).Step;
+            step = RejoinRule.Decide(order, ReadFacts(order) with { HasAskedPrimary = true, IsComparedWithPrimary = true }).Step;
         }
         return step switch
         {
@@ -111,7 +111,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     private string Rewind(Follow order, WorldData primary)
     {
-        IsReturning = true;
+        IsRejoining = true;
         if (IsMaintained)
             return Held;
         if (!data.Reaches(primary))
@@ -127,7 +127,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     private string Replace(Follow order, WorldData primary)
     {
-        IsReturning = true;
+        IsRejoining = true;
         if (IsMaintained)
             return Held;
         if (!data.Reaches(primary) || primary.Server.Role != ReplicaRole.Primary)
@@ -148,7 +148,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
         if (!data.IsRunning)
             data.Start();
         data.Connect(primary);
-        (_mayStart, IsReturning, IsDone) = (false, false, true);
+        (_mayStart, IsRejoining, IsDone) = (false, false, true);
         return "";
     }
 
@@ -179,7 +179,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
                 return Held;
             data.Memory = data.Memory with { HasRunByHand = true };
         }
-        if (data.Memory.IsPromoting || _origin.LacksSignal || data.Server.Role == ReplicaRole.Primary)
+        if (data.Memory.IsPromoting || _origin.LacksStandbySignal || data.Server.Role == ReplicaRole.Primary)
             StopAtOnce();
         if (RefusesStart)
             return Held;
@@ -191,7 +191,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
         data.Memory = data.Memory with { IsPromoting = false };
         data.Disconnect();
         (_mayStart, _hasEndedReceiver) = (false, true);
-        _origin.CheckSilent(order);
+        _origin.CheckDetached(order);
         if (data.Server.End < data.Memory.Known && !data.Memory.IsStray)
         {
             data.Memory = data.NewCopy();
@@ -212,7 +212,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
             return "";
         }
         if (
-            (data.Server.Role != ReplicaRole.Standby || _origin.LacksSignal)
+            (data.Server.Role != ReplicaRole.Standby || _origin.LacksStandbySignal)
             && ReachSilence(order) is { Length: > 0 } why
         )
             return why;

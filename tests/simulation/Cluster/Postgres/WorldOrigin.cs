@@ -7,12 +7,12 @@ namespace Drcm.Simulation.Cluster.Postgres;
 /// log.</summary>
 internal sealed class WorldOrigin(World world, WorldData data, Timelines timelines)
 {
-    public bool LacksSignal => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;
+    public bool LacksStandbySignal => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;
 
-    public bool HasRunByHand => LacksSignal && !data.Memory.IsPromoting;
+    public bool HasRunByHand => LacksStandbySignal && !data.Memory.IsPromoting;
 
     /// <summary>The history was compared with that of the primary since daemon and server have started.</summary>
-    public bool IsCompared { get; set; }
+    public bool IsComparedWithPrimary { get; set; }
 
     private int Parent => timelines.ForksOf(data.Server.Wal) is [.., var fork] ? fork.Timeline : 0;
 
@@ -25,7 +25,7 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
             SetAside("has run as a primary without an order");
     }
 
-    public void CheckSilent(ReplicaOrder order)
+    public void CheckDetached(ReplicaOrder order)
     {
         if (!order.IsInDoubt && !Lineage.Explains(order.History, data.Server.End.Timeline, Parent))
             SetAside("is on a timeline that no promotion has begun");
@@ -34,7 +34,7 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
     /// <returns>Why the copy may not follow yet; null: it may.</returns>
     public string? WhyNotCompared(WorldData primary, bool isMaintained)
     {
-        if (IsCompared || !world.Rules.ChecksOrigin)
+        if (IsComparedWithPrimary || !world.Rules.ChecksOrigin)
             return null;
         if (!data.Reaches(primary))
             return "the primary cannot be reached";
@@ -45,7 +45,7 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
                 return "the primary does not have the history of this copy";
             SetAside("has another history than the primary");
         }
-        IsCompared = true;
+        IsComparedWithPrimary = true;
         return null;
     }
 

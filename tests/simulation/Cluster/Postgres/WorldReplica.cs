@@ -106,12 +106,12 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
             IsStray = memory.IsStray,
             Receipt =
                 data.IsStreaming ? StreamState.Streaming
-                : _work.IsReturning || world.Now - _streamedAt >= world.InForce.Timing.DeadAfter ? StreamState.Lost
+                : _work.IsRejoining || world.Now - _streamedAt >= world.InForce.Timing.DeadAfter ? StreamState.Lost
                 : StreamState.Waiting,
             IsInForce = list is not null,
             InForceSince = list is null ? 0 : server.InForceSince,
             Flushed = list is null ? [] : [.. list.Copies.Where(c => server.ConfirmedBy(c) >= server.InForceSince)],
-            Copied = _work.IsReturning ? 0 : null,
+            Copied = _work.IsRejoining ? 0 : null,
         };
     }
 }

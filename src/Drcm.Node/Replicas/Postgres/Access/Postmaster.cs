@@ -26,7 +26,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     /// <summary>The server is a replica with <c>hot_standby = off</c>: it accepts sessions only after a
     /// promotion.</summary>
-    public bool IsCold { get; init; }
+    public bool IsHotStandbyOff { get; init; }
 
     /// <summary>The server has been told to stop. Its shutdown checkpoint can take minutes.</summary>
     public bool IsStopping { get; init; }
@@ -54,7 +54,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             ? new Postmaster(id, port, SocketOf(files, lines[SocketLine]), ControlFile.Of(files).IsPrimary)
             {
                 IsReady = state is "ready",
-                IsCold = state is "standby",
+                IsHotStandbyOff = state is "standby",
                 IsStopping = state is "stopping",
                 Address = lines.ElementAtOrDefault(AddressLine)?.Trim() ?? "",
             }

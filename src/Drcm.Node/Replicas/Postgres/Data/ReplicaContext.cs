@@ -16,7 +16,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 internal sealed record ReplicaContext(
     string Database,
     DatabaseFiles Files,
-    ReplicaStateFile Memory,
+    ReplicaStateFile StateFile,
     Func<NodeId, PrimaryAddress> Addresses,
     TimeSpan LostAfter,
     Action<string> Notice
@@ -36,18 +36,18 @@ internal sealed record ReplicaContext(
     /// file.</summary>
     public DataSafety Safety
     {
-        get => LazyInitializer.EnsureInitialized(ref field, () => new(Path.GetDirectoryName(Memory.Path)!));
+        get => LazyInitializer.EnsureInitialized(ref field, () => new(Path.GetDirectoryName(StateFile.Path)!));
         init;
     }
 
-    public Agreement Agreement => new(Memory.Path, Time);
+    public Agreement Agreement => new(StateFile.Path, Time);
 
     /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
     public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);
 
     public OwnFolders Folders =>
         LazyInitializer.EnsureInitialized(ref field, () =>
-            new(Memory.Path + KeptData.OwnRecord, Files.Owner, ReportDeletion)
+            new(StateFile.Path + KeptData.OwnRecord, Files.Owner, ReportDeletion)
             {
                 Linked = () =>
                     TablespaceLink
@@ -57,7 +57,7 @@ internal sealed record ReplicaContext(
             }
         );
 
-    public SettingsFile Settings => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
+    public SettingsFile Settings => LazyInitializer.EnsureInitialized(ref field, () => new($"{StateFile.Path}@settings"));
 
     public UnusedCluster Unused { get; } = new();
 
@@ -116,7 +116,7 @@ internal sealed record ReplicaContext(
     public Func<bool> HasSlots { get; init; } = () => false;
 
     /// <summary>The replica has to reconnect, through a slot.</summary>
-    public bool LacksSlot => HasSlots() && !ReplicaName.HasSlot(Memory.Stored.Name);
+    public bool LacksSlot => HasSlots() && !ReplicaName.HasSlot(StateFile.Stored.Name);
 
     private void ReportDeletion(OwnFolder folder)
     {

@@ -86,12 +86,12 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <summary>Stores the end of a WAL record that this copy has on its disk.</summary>
     /// <param name="copy">Name of the copy when the position was read.</param>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void Know(string copy, WalEnd end) =>
+    public void StoreWalEnd(string copy, WalEnd end) =>
         Change(state => state.Name == copy && end > state.Known ? state with { Known = end } : state);
 
     /// <summary>Forgets the known WAL position, after drcm has rewound the copy.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void Forget() => Change(state => state with { Known = default });
+    public void ForgetWalEnd() => Change(state => state with { Known = default });
 
     /// <summary>Gives the copy a new name, before a base backup replaces its data.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>

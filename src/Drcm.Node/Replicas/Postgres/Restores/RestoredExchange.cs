@@ -16,7 +16,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         "they are from before a restore, and may have commits that the restored data lack"
     );
 
-    private readonly string _path = $"{context.Memory.Path}@restored";
+    private readonly string _path = $"{context.StateFile.Path}@restored";
     private readonly DatabaseFiles _files = context.Files;
 
     /// <summary>Names the restored data, and records their folder. Call before the restore is proposed to the
@@ -25,7 +25,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
     /// <exception cref="IOException">Not stored.</exception>
     public string Offer(string folder)
     {
-        var name = context.Memory.NewName();
+        var name = context.StateFile.NewName();
         DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{name}\n{OwnFolder.At(folder, null).Line}"));
         return name;
     }
@@ -34,15 +34,15 @@ internal sealed class RestoredExchange(ReplicaContext context)
     /// node.</summary>
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
-    public async Task RunAsync(ReplicaOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
+    public async Task RunAsync(ReplicaOrder order, MaintenanceHold maintenance, CancellationToken cancellationToken)
     {
-        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.Memory.Stored.Name == name)
+        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.StateFile.Stored.Name == name)
             return;
         if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line])
             return;
         if (offered != name || OwnFolder.Parse(line) is not { } restored)
             return;
-        hold.RefuseChange();
+        maintenance.RefuseChange();
         var settings = new LocalSettings(_files, context.Folders);
         // After an interrupted exchange, it is not known whether the administrator's files were left in the former
         // data.
@@ -60,7 +60,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         if (Directory.Exists(restored.Path))
             Keep(restored.Path, isUnused ? FormerData.Unused : BeforeRestore);
         settings.Restore();
-        context.Memory.Take(name);
+        context.StateFile.Take(name);
         File.Delete(_path);
     }
 

@@ -89,7 +89,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     {
         if (
             !File.Exists(_files.OwnSettings)
-            && context.Memory.Stored.Known == default
+            && context.StateFile.Stored.Known == default
             && Agreement.NameOf(_files) is not null
         )
         {

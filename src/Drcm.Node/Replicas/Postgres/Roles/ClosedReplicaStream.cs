@@ -35,7 +35,7 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
         // The primary still shows the connection from before a power cut.
         if (
             !Postmaster.Named(context.Files, "walreceiver").Any()
-            || await session.AskAsync(Question, cancellationToken, context.Memory.Stored.Name)
+            || await session.AskAsync(Question, cancellationToken, context.StateFile.Stored.Name)
                 is not [[var timeline, var flushed, var replayed, var written]]
         )
         {
@@ -62,7 +62,7 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
             ? progress with
             {
                 Closed = ServerFacts.OfClosed(end) with { IsStreaming = true },
-                IsReturning = false,
+                IsRejoining = false,
             }
             : progress with
             {

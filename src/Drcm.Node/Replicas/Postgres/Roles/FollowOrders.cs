@@ -9,14 +9,13 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Carries out the orders for a replica: to follow a primary, and to detach from it for a takeover. Before the
 /// replica follows, its data are kept, rewound or replaced by a base backup, as <see cref="RejoinRule"/>
 /// decides.</summary>
-/// <remarks>To detach is to stop receiving WAL, so that the end of the WAL (<c>Silent</c>) is final. A copy is a node's
-/// data. It is foreign if it lacks drcm's settings. It is stray (has left the history) if no promotion in the cluster
-/// log explains its timeline. A closed replica accepts no session until it gets more WAL. <c>hold</c> is maintenance
-/// mode, and <c>context.Memory</c> is the replica's state file.</remarks>
+/// <remarks>To detach is to stop receiving WAL, so that the end of the WAL is final. A copy is a node's data. It is
+/// foreign if it lacks drcm's settings. It is stray (has left the history) if no promotion in the cluster log explains
+/// its timeline. A closed replica accepts no session until it gets more WAL.</remarks>
 internal sealed class FollowOrders(
     ReplicaContext context,
     LocalSession local,
-    MaintenanceHold hold,
+    MaintenanceHold maintenance,
     OwnServer own,
     WorkState state,
     DataRemoval removal
@@ -24,18 +23,18 @@ internal sealed class FollowOrders(
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly FormerServer _former = new(context);
+    private readonly FormerServer _formerServer = new(context);
 
     /// <summary>Decides about data that are no copy of this database.</summary>
-    public OtherDatabase Other { get; } = new(context, state);
+    public OtherDatabase OtherDatabase { get; } = new(context, state);
 
     public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);
         var rejoin = Rejoin();
         if (own.Server.Running is null)
-            hold.RefuseStart();
-        if (state.TakeReplacement() is { } asked)
+            maintenance.RefuseStart();
+        if (state.TakeReinitRequest() is { } asked)
         {
             await ReplaceAsAskedAsync(order, asked, cancellationToken);
         }
@@ -44,16 +43,18 @@ internal sealed class FollowOrders(
             await RefuseWithoutTablespaceAsync(cancellationToken);
             await CarryOutAsync(order, await FindFactsAsync(order, primary, cancellationToken), cancellationToken);
         }
-        context.Memory.Follow(order.Loss);
-        context.Memory.SetRunByHand(false);
-        own.Origin.IsCompared |= state.Progress.IsReturning;
-        if (own.Server.Running is { IsCold: true })
+        context.StateFile.Follow(order.Loss);
+        context.StateFile.SetRunByHand(false);
+        // Data that were just rewound or copied have the history of the primary.
+        own.HistoryCheck.IsComparedWithPrimary |= state.Progress.IsRejoining;
+        // A takeover may have started the server without sessions. Only a restart allows them again.
+        if (own.Server.Running is { IsHotStandbyOff: true })
             await own.StopAtOnceAsync();
         if (own.Server.Running is null)
             await new ReplicaStream(context, own.Settings).StartAsync(primary, own.Server, cancellationToken);
-        hold.MayStart = false;
+        maintenance.MayStart = false;
         await StreamAsync(order, cancellationToken);
-        _former.Forget();
+        _formerServer.Forget();
         state.ClearOrderProblems();
         await removal.RunAsync(rejoin.Complete, cancellationToken);
     }
@@ -66,11 +67,12 @@ internal sealed class FollowOrders(
     {
         if (TablespaceLink.WhyLacking(context.Files) is null)
             return;
+        // The server may be replaying a DROP TABLESPACE, so look again after a moment.
         if (own.Server.Running is not null)
             await Task.Delay(TablespaceLink.DropTime, context.Time, cancellationToken);
         if (TablespaceLink.WhyLacking(context.Files) is not { } why)
             return;
-        if (!hold.IsOn)
+        if (!maintenance.IsOn)
             await own.StopAtOnceAsync();
         throw new DatabaseException(why);
     }
@@ -105,24 +107,24 @@ internal sealed class FollowOrders(
         {
             return await own.DetachServerAsync(order, cancellationToken);
         }
-        catch (DatabaseException e) when (e.IsLockedOut && !hold.IsOn)
+        catch (DatabaseException e) when (e.IsLockedOut && !maintenance.IsOn)
         {
-            if (File.Exists(context.Memory.Path))
+            if (File.Exists(context.StateFile.Path))
                 throw new DatabaseException(
-                    $"{e.Message}; allow that on the primary, then remove {context.Memory.Path} for a new copy",
+                    $"{e.Message}; allow that on the primary, then remove {context.StateFile.Path} for a new copy",
                     e
                 );
         }
         catch (Exception e)
-            when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
+            when (e is DatabaseException or IOException && !maintenance.IsOn && own.Server.Running is not { IsReady: true })
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
                 throw new DatabaseException($"{e.Message}; correct {context.Files.Access}", e);
-            if (File.Exists(context.Memory.Path) && !(context.Memory.Stored.IsStray && IsGivenUp(order)))
+            if (File.Exists(context.StateFile.Path) && !(context.StateFile.Stored.IsStray && IsGivenUp(order)))
             {
                 throw new DatabaseException(
                     $"{e.Message}; correct that. Only if the data are damaged, "
-                        + $"remove {context.Memory.Path} for a new copy",
+                        + $"remove {context.StateFile.Path} for a new copy",
                     e
                 );
             }
@@ -170,7 +172,7 @@ internal sealed class FollowOrders(
     /// <summary>Reads what the files and the stored state show. Asks no server.</summary>
     private RejoinFacts ReadFacts(Follow order, ReplaceReason? demand = null)
     {
-        var (data, stored) = (Rejoin(), context.Memory.Stored);
+        var (data, stored) = (Rejoin(), context.StateFile.Stored);
         var isDamaged = data.IsDamaged;
         return new RejoinFacts
         {
@@ -184,8 +186,8 @@ internal sealed class FollowOrders(
             IsRewoundForOrder = demand is null && own.Rewound.IsFor(order.Entry),
             IsGivenUp = IsGivenUp(order),
             IsStray = stored.IsStray,
-            HasRunByHand = stored.HasRunByHand || (own.Origin.HasRunByHand && !isDamaged),
-            IsCompared = own.Origin.IsCompared,
+            HasRunByHand = stored.HasRunByHand || (own.HistoryCheck.HasRunByHand && !isDamaged),
+            IsComparedWithPrimary = own.HistoryCheck.IsComparedWithPrimary,
         };
     }
 
@@ -225,7 +227,7 @@ internal sealed class FollowOrders(
     /// <summary>Refuses foreign data where the node has had a replica. Its disk may just not be mounted.</summary>
     private void RefuseIfDataAreMissing()
     {
-        if (context.Memory.WhyMissing(context.Files.Data, "has other data") is { } why)
+        if (context.StateFile.WhyMissing(context.Files.Data, "has other data") is { } why)
             throw new DatabaseException(why);
     }
 
@@ -233,7 +235,7 @@ internal sealed class FollowOrders(
     private async Task ReplaceAsync(Follow order, FormerData former, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);
-        former = await Other.BeforeReplacingAsync(order, primary, cancellationToken) ?? former;
+        former = await OtherDatabase.BeforeReplacingAsync(order, primary, cancellationToken) ?? former;
         BeginRejoin();
         await Rejoin().ReplaceAsync(primary, former, cancellationToken);
     }
@@ -244,7 +246,7 @@ internal sealed class FollowOrders(
     {
         var server = own.Running;
         while (
-            await own.Origin.WhyNotComparedAsync(order, context.Addresses(order.Primary), end, cancellationToken)
+            await own.HistoryCheck.WhyNotComparedAsync(order, context.Addresses(order.Primary), end, cancellationToken)
                 is { } why
         )
         {
@@ -264,14 +266,14 @@ internal sealed class FollowOrders(
     }
 
     private void BeginRejoin() =>
-        state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
+        state.Progress = state.Progress with { Followed = null, Closed = null, IsRejoining = true };
 
-    private ReplicaRejoin Rejoin() => new(context, own.Server, hold, state.Copies) { Removal = removal.Ended };
+    private ReplicaRejoin Rejoin() => new(context, own.Server, maintenance, state.Copies) { Removal = removal.Ended };
 
     /// <summary>Whether an operator has given up commits that this copy may have, or it has left the history. Such a
     /// copy counts in no takeover, and is replaced.</summary>
     private bool IsGivenUp(ReplicaOrder order) =>
-        context.Memory.Stored is var stored
+        context.StateFile.Stored is var stored
         && !stored.Follows(order.Loss)
         && !(stored.IsStray && stored.Name == order.Chosen);
 
@@ -283,6 +285,7 @@ internal sealed class FollowOrders(
         {
             var primary = context.Addresses(order.Primary);
             var stream = new ReplicaStream(context, own.Settings);
+            // Forgetting the primary makes the next step write the connection's settings again.
             if (context.LacksSlot || !File.Exists(context.Files.OwnPassword))
                 state.Progress = state.Progress with { Followed = null };
             if (state.Progress.Followed != primary)
@@ -290,16 +293,16 @@ internal sealed class FollowOrders(
             if (await stream.OpenAsync(primary, own, state, cancellationToken))
             {
                 own.Rewound.Remove();
-                state.Progress = state.Progress with { Followed = primary, IsReturning = false, Closed = null };
+                state.Progress = state.Progress with { Followed = primary, IsRejoining = false, Closed = null };
                 await stream.DisableArchivingAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
-                if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken))
+                if (await stream.ReachAsync(primary, local, own.ReplayPauses, state.WaitsFor, cancellationToken))
                     break;
             }
             context.Notice(
                 $"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead"
             );
             await CarryOutAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
-            own.Origin.IsCompared = true;
+            own.HistoryCheck.IsComparedWithPrimary = true;
             await stream.StartAsync(primary, own.Server, cancellationToken);
         }
     }
@@ -307,13 +310,13 @@ internal sealed class FollowOrders(
     public async Task DetachForTakeoverAsync(DetachReplica order, CancellationToken cancellationToken)
     {
         if (own.Server.Running is null)
-            hold.RefuseStart();
+            maintenance.RefuseStart();
         if (Rejoin().IsForeign)
             RefuseIfDataAreMissing();
         // Unstarted data with a stored WAL position are a backup that somebody has restored: drcm clears that position
         // before its own rewinds and base backups.
-        if (Rejoin().IsNew && context.Memory.Stored.Known != default)
-            context.Memory.ReplaceRestored();
+        if (Rejoin().IsNew && context.StateFile.Stored.Known != default)
+            context.StateFile.ReplaceRestored();
         if (
             Rejoin() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true }
             || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken))
@@ -328,12 +331,12 @@ internal sealed class FollowOrders(
         if (IsGivenUp(order))
         {
             throw new DatabaseException(
-                context.Memory.Stored.IsStray
+                context.StateFile.Stored.IsStray
                     ? "this copy has left the history of the database; it needs a primary to copy from"
                     : "an operator has given up the rows of this copy; it needs a primary to copy from"
             );
         }
-        state.Progress = state.Progress with { Silent = end };
+        state.Progress = state.Progress with { FinalWalEnd = end };
     }
 
     private async Task<WalEnd> DetachOrRestartAsync(DetachReplica order, CancellationToken cancellationToken)
@@ -342,7 +345,7 @@ internal sealed class FollowOrders(
         {
             return await own.DetachServerAsync(order, cancellationToken);
         }
-        catch (DatabaseException e) when (e.IsOfLostFile && !hold.IsOn)
+        catch (DatabaseException e) when (e.IsOfLostFile && !maintenance.IsOn)
         {
             context.Notice($"{context.Database}: PostgreSQL restarts, because it accepts no session: {e.Message}");
             await own.StopAtOnceAsync();

@@ -9,10 +9,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// the copy as stray, to be set aside and replaced. Timeline numbers are not enough: somebody may have promoted a
 /// replica, or started it as a primary, and then the next promotion of the log takes the same number.</summary>
 /// <remarks>A copy is a node's data, under a name by which the cluster log knows them. A stray copy counts in no
-/// takeover unless an operator chooses it. A silent (detached) replica receives no WAL. Data are set back if they have
-/// lost flushed WAL, for example to a snapshot. <c>Lineage</c> compares timelines with the logged promotions
+/// takeover unless an operator chooses it. A detached replica receives no WAL. Data are set back if they have lost
+/// flushed WAL, for example to a snapshot. <c>Lineage</c> compares timelines with the logged promotions
 /// (<c>order.History</c>). The numbered rules are in docs/internals/postgres.md.</remarks>
-internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
+internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maintenance)
 {
     private const string PrimaryHistoryQuery = """
         select system_identifier, (select encode(pg_read_binary_file('pg_wal/' || max(f)), 'escape')
@@ -22,15 +22,15 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
 
     /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or copied
     /// from it.</summary>
-    public bool IsCompared { get; set; }
+    public bool IsComparedWithPrimary { get; set; }
 
     /// <summary>The data have run as a primary. Only drcm puts <c>standby.signal</c> back, which each promotion
     /// removes.</summary>
-    public bool LacksSignal =>
+    public bool LacksStandbySignal =>
         File.Exists(context.Files.OwnSettings) && !File.Exists(context.Files.StandbySignal) && !IsUnstarted;
 
     /// <summary>The data have run as a primary without a promotion by drcm.</summary>
-    public bool HasRunByHand => LacksSignal && !context.Memory.Stored.IsPromoting;
+    public bool HasRunByHand => LacksStandbySignal && !context.StateFile.Stored.IsPromoting;
 
     private bool IsUnstarted => File.Exists(context.Files.BackupLabel) || new RewindMark(context.Files).IsSet;
 
@@ -46,12 +46,12 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         if (!HasRunByHand && (Control.IsReplica || order.IsInDoubt))
             return;
         var timeline = TimelineFile.Newest(context.Files);
-        var stored = context.Memory.Stored;
+        var stored = context.StateFile.Stored;
         if (
             !ParentsOf(timeline)
                 .Any(parent => Lineage.HasPromoted(order.History, stored.Name, stored.Used, timeline, parent))
         )
-            SetAside(
+            MarkStray(
                 HasRunByHand
                     ? $"has run as a primary without an order of the cluster{ArchiveWarning(timeline)}"
                     : "was a primary in a history that the cluster does not continue"
@@ -61,13 +61,13 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <summary>Marks the copy as stray if no promotion in the log has begun its timeline.</summary>
     /// <param name="end">End of the WAL of the detached replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
-    public void CheckSilent(ReplicaOrder order, WalEnd end)
+    public void CheckDetached(ReplicaOrder order, WalEnd end)
     {
         if (
             !order.IsInDoubt
             && !ParentsOf(end.Timeline).Any(parent => Lineage.Explains(order.History, end.Timeline, parent))
         )
-            SetAside($"is on timeline {end.Timeline}, which no promotion of the cluster has begun");
+            MarkStray($"is on timeline {end.Timeline}, which no promotion of the cluster has begun");
     }
 
     /// <summary>Gives the copy a new name if it lacks WAL that it once had. Such data come from a backup or a snapshot,
@@ -76,9 +76,9 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckSetBack(WalEnd end)
     {
-        if (context.Memory.Stored is not { IsStray: false, Known: var known } || end >= known)
+        if (context.StateFile.Stored is not { IsStray: false, Known: var known } || end >= known)
             return;
-        context.Memory.ReplaceRestored();
+        context.StateFile.ReplaceRestored();
         context.Notice(
             $"{context.Database}: the data of this node were set back: their WAL ends at {end}, and has reached "
                 + $"{known} before. They count as a new copy"
@@ -98,7 +98,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     {
         try
         {
-            if (!IsCompared)
+            if (!IsComparedWithPrimary)
                 await CompareAsync(order, primary, end, cancellationToken);
         }
         catch (DatabaseException e)
@@ -127,7 +127,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
                 cancellationToken
             );
         if (Lineage.SetBackTo(order.History, whole) is { } fork)
-            SetAside($"may have acknowledged rows that the primary lacks, which was set back from {whole} to {fork}");
+            MarkStray($"may have acknowledged rows that the primary lacks, which was set back from {whole} to {fork}");
     }
 
     private async Task CompareAsync(
@@ -141,29 +141,29 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         var facts = (await session.AskAsync(PrimaryHistoryQuery, cancellationToken))[0];
         var (own, other) = (TimelineFile.ForksOf(context.Files, end.Timeline), TimelineFile.Parse(facts[1] ?? ""));
         var isSameSystem = facts[0] == $"{unchecked((long)Control.System)}";
-        if (!context.Memory.Stored.IsStray && !(isSameSystem && other.AsSpan().StartsWith(own.AsSpan())))
+        if (!context.StateFile.Stored.IsStray && !(isSameSystem && other.AsSpan().StartsWith(own.AsSpan())))
         {
             // Somebody may have restored a backup there. Then this copy is the one with the commits.
-            if (facts[2] == "t" || hold.IsOn || (isSameSystem && own.AsSpan().StartsWith(other.AsSpan())))
+            if (facts[2] == "t" || maintenance.IsOn || (isSameSystem && own.AsSpan().StartsWith(other.AsSpan())))
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
-            SetAside(
+            MarkStray(
                 isSameSystem
                     ? $"has another timeline {end.Timeline} than the primary"
                     : "is another database than the primary"
             );
         }
-        else if (!context.Memory.Stored.IsStray && IsFromBeforeInit(order, end))
+        else if (!context.StateFile.Stored.IsStray && IsFromBeforeInit(order, end))
         {
             // The log does not know where the database began on this timeline. That may have been a backup from before
             // the end of this copy.
             if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork])
                 throw new DatabaseException("it is not promoted yet");
             if (fork < end)
-                SetAside("has newer rows than the data with which the database began");
+                MarkStray("has newer rows than the data with which the database began");
             else if (!await SharedWal.HasAsync(session, context.Files, end, cancellationToken))
-                SetAside("may have rows that the data with which the database began lack");
+                MarkStray("may have rows that the data with which the database began lack");
         }
-        IsCompared = true;
+        IsComparedWithPrimary = true;
     }
 
     /// <summary>The copy is still on the timeline that the data had before <c>drcm postgres init</c>.</summary>
@@ -173,14 +173,14 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <summary>After a promotion: whether the replay has ended before the WAL that the copy had reported.</summary>
     /// <returns>True: the copy is stray from now on.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
-    public bool HasBegunEarly(WalEnd reported)
+    public bool MarkStrayIfPromotedEarly(WalEnd reported)
     {
         if (
             TimelineFile.ForksOf(context.Files, TimelineFile.Newest(context.Files)) is not [.., var fork]
             || !Lineage.IsEarly(fork, reported)
         )
             return false;
-        SetAside($"was promoted at {fork}, although it had WAL up to {reported}");
+        MarkStray($"was promoted at {fork}, although it had WAL up to {reported}");
         return true;
     }
 
@@ -192,7 +192,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <summary>A warning if that timeline has reached the WAL archive; otherwise empty. A server that was started by
     /// hand uses the administrator's <c>archive_command</c>.</summary>
     private string ArchiveWarning(int timeline) =>
-        timeline > context.Memory.Stored.Known.Timeline
+        timeline > context.StateFile.Stored.Known.Timeline
         && new ArchiveQueue(context.Files).HasArchived(new WalEnd(timeline, 0))
             ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, "
                 + "and take a new backup)"
@@ -200,11 +200,11 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
 
     private int[] ParentsOf(int timeline) => TimelineFile.Parents(TimelineFile.ForksOf(context.Files, timeline));
 
-    private void SetAside(string why)
+    private void MarkStray(string why)
     {
-        if (context.Memory.Stored.IsStray)
+        if (context.StateFile.Stored.IsStray)
             return;
-        context.Memory.MarkStray();
+        context.StateFile.MarkStray();
         context.SetAside(why);
         context.Notice(
             $"{context.Database}: the copy of this node {why}. It counts for nothing, and is replaced; "

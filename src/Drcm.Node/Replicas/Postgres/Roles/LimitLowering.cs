@@ -25,7 +25,7 @@ internal static class LimitLowering
                 return;
             if (await new ServerLimits(context.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former)
                 return;
-            await RunSingleUserAsync(context.Files, context.Memory);
+            await RunSingleUserAsync(context.Files, context.StateFile);
             context.Notice($"{context.Database}: PostgreSQL no longer needs {string.Join(", ", former)}");
         }
         catch (DatabaseException e)

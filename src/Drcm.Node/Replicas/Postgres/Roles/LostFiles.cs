@@ -6,17 +6,17 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the
 /// socket, or the shared memory (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm. So PostgreSQL
-/// would look healthy while it refuses clients. In maintenance (<c>hold</c>), the server is not stopped.</summary>
-internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold hold, OwnServer own)
+/// would look healthy while it refuses clients. In maintenance, the server is not stopped.</summary>
+internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold maintenance, OwnServer own)
 {
     /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop
     /// of a primary.</summary>
     /// <param name="mayLackSocket">Tolerate a missing socket, because the clients of a primary still connect by
     /// TCP.</param>
     /// <returns>Whether the server was stopped.</returns>
-    public async Task<bool> StopsServerAsync(bool mayLackSocket, CancellationToken cancellationToken)
+    public async Task<bool> StopServerIfNeededAsync(bool mayLackSocket, CancellationToken cancellationToken)
     {
-        if (hold.IsOn || own.Server.Running is not { } server)
+        if (maintenance.IsOn || own.Server.Running is not { } server)
             return false;
         if (
             ((mayLackSocket ? null : FindLostSocket(server)) ?? await FindLostMemoryAsync(server, cancellationToken))

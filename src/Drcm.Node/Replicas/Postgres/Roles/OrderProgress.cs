@@ -12,7 +12,7 @@ internal sealed record OrderProgress(LogIndex Entry)
 {
     /// <summary>Final end of the WAL of a replica that has stopped replicating, which the leader compares to choose the
     /// new primary; null: it may still receive WAL.</summary>
-    public WalEnd? Silent { get; init; }
+    public WalEnd? FinalWalEnd { get; init; }
 
     /// <summary>The state of a replica that accepts no SQL session yet; null: unknown.</summary>
     public ServerFacts? Closed { get; init; }
@@ -26,7 +26,7 @@ internal sealed record OrderProgress(LogIndex Entry)
     public PrimaryAddress? Followed { get; init; }
 
     /// <summary>This node's data are being rewound or replaced.</summary>
-    public bool IsReturning { get; init; }
+    public bool IsRejoining { get; init; }
 
     /// <summary>The newest accepted loss of commits, as in the order.</summary>
     public Promotion? Loss { get; init; }

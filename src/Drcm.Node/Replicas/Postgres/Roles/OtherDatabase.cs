@@ -19,7 +19,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     private (string Data, LogIndex Entry)? _refused;
 
     /// <summary>The directory has data of users, and none of drcm's settings.</summary>
-    public bool MayBeThere => IsForeign && Agreement.NameOf(context.Files) is not null;
+    public bool MayBeInDataDirectory => IsForeign && Agreement.NameOf(context.Files) is not null;
 
     private bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
@@ -39,12 +39,12 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     /// <summary>Refuses the order if it would touch another database without consent. Call before the order changes
     /// anything.</summary>
     /// <exception cref="DatabaseException">The order must not be carried out; it may be repeated.</exception>
-    public async Task BeforeOrderAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    public async Task RefuseWithoutConsentAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         // A takeover must not wait for a scan of the files of an ordinary copy.
         if (
             (IsForeign || _refused is not null)
-            && !BeginsHere(order)
+            && !AreDataChosenByLog(order)
             && Agreement.NameOf(context.Files) is { } data
             && (IsForeign || _refused == (data, order.Entry))
             && !HasConsent(data)
@@ -76,9 +76,9 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         : throw Refuse(data, order);
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
-    private bool BeginsHere(ReplicaOrder order) =>
+    private bool AreDataChosenByLog(ReplicaOrder order) =>
         order is Promote or Serve or DemoteForSwitchover
-        || (context.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
+        || (context.StateFile.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
 
     /// <summary>Whether the data are another database than the primary's. A clone has the same identifier, but was a
     /// primary without drcm.</summary>
@@ -96,7 +96,8 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         var consent = context.Agreement.For(data);
         if (consent is not { IsForReinit: true })
             return consent is not null;
-        if (!state.IsReplacementAsked)
+        // A consent that was given for a reinit counts only once that request has arrived.
+        if (!state.IsReinitRequested)
             return false;
         context.Agreement.Store(consent with { IsForReinit = false });
         return true;
@@ -108,12 +109,12 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         var name = ShellWords.Quoted(context.Database);
         var why =
             $"{context.Files.Data} has another database, which drcm leaves alone; "
-            + (context.Memory.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
+            + (context.StateFile.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
             + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {context.Self}; "
             + $"to keep it, take {context.Self} out of the nodes of {name}";
         // A request with consent may have arrived since the check. It is left for the next attempt.
         if (order is not Follow || context.Agreement.For(data) is null)
-            state.TakeReplacement()?.SetResult(why);
+            state.TakeReinitRequest()?.SetResult(why);
         return new DatabaseException(why);
     }
 }

@@ -9,11 +9,11 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>This node's PostgreSQL server, with the steps that all roles share: stopping it, and detaching it, which
 /// makes it a replica that receives no WAL.</summary>
-/// <remarks><c>hold</c> refuses starts and changes in maintenance mode. <c>Origin</c> checks that the promotions in the
-/// cluster log explain the timeline of the data, and that no WAL was lost. A closed replica accepts no session until it
-/// gets more WAL. <c>SyncList.Closed</c> is unrelated: it names a synchronous replica that does not exist, so a server
-/// that is promoted by hand acknowledges no commit.</remarks>
-internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold hold, WalArchive archive)
+/// <remarks>Each change of role begins with a detach, because only then is the end of the WAL final. That is also the
+/// time to check that the promotions in the cluster log explain the timeline of the data, and that no WAL was lost. A
+/// closed replica accepts no session until it gets more WAL. <c>SyncList.Closed</c> is unrelated: it names a
+/// synchronous replica that does not exist, so a server that is promoted by hand acknowledges no commit.</remarks>
+internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold maintenance, WalArchive archive)
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
 
@@ -23,11 +23,11 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             AroundStart = new SettingsTrial(context).StartAsync,
         };
 
-    public HistoryCheck Origin { get; } = new(context, hold);
+    public HistoryCheck HistoryCheck { get; } = new(context, maintenance);
 
     public ServerLimits Limits { get; } = new(context.Files);
 
-    public ReplayHolds Holds { get; } = new(context, hold);
+    public ReplayHolds ReplayPauses { get; } = new(context, maintenance);
 
     public DatabaseSettings Settings { get; } =
         new(context.Files, context.Nodes, context.Settings, context.Tls) { Slots = context.Slots };
@@ -41,17 +41,17 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
     public async Task StopAtOnceAsync()
     {
         if (Server.Running is not null)
-            hold.MayStart = true;
+            maintenance.MayStart = true;
         await Server.StopAtOnceAsync();
     }
 
     /// <summary>Undoes an <c>ALTER SYSTEM</c> that overrides drcm's settings, except in maintenance. The log relies on
     /// these settings, above all on a primary's list of synchronous replicas.</summary>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public void EndOverrides()
+    public void UndoOverridingSettings()
     {
         if (
-            !hold.IsOn
+            !maintenance.IsOn
             && OverridingSettings.Remove(context.Files, text => context.Notice($"{context.Database}: {text}"))
         )
             Server.Reload();
@@ -87,16 +87,16 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         // In maintenance, leave the administrator's shutdown alone. If drcm completed it, drcm would restart the
         // server.
         if (Server.Running is { IsStopping: true })
-            hold.RefuseStart();
-        if (Origin.HasRunByHand)
+            maintenance.RefuseStart();
+        if (HistoryCheck.HasRunByHand)
         {
-            hold.RefuseChange();
-            context.Memory.SetRunByHand(true);
+            maintenance.RefuseChange();
+            context.StateFile.SetRunByHand(true);
         }
         // A promotion may have succeeded although drcm has received no answer to it.
         if (
-            context.Memory.Stored.IsPromoting
-            || Origin.LacksSignal
+            context.StateFile.Stored.IsPromoting
+            || HistoryCheck.LacksStandbySignal
             || Server.Running is { IsPrimary: true }
             || await NeedsRestartAsync(cancellationToken)
         )
@@ -104,24 +104,24 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         var startsDetached = Server.Running is null;
         if (startsDetached)
         {
-            hold.RefuseStart();
+            maintenance.RefuseStart();
             // Throws if the WAL disk is not mounted, with a message that names it.
             _ = WalDisk.Of(context.Files);
-            Origin.CheckStopped(order);
+            HistoryCheck.CheckStopped(order);
             archive.NoteStop();
         }
         Settings.WriteDetached(SyncList.Closed);
         if (startsDetached)
             await Server.StartAsync(settings, cancellationToken);
         else
-            EndOverrides();
-        context.Memory.EndPromotion();
-        hold.MayStart = false;
+            UndoOverridingSettings();
+        context.StateFile.EndPromotion();
+        maintenance.MayStart = false;
         var isClosed = startsDetached && !Running.IsReady;
         if (isClosed && Rewound.IsSet)
             throw new DatabaseException(Incomplete);
         if (!isClosed)
-            await Holds.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
+            await ReplayPauses.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
         var end = isClosed
             ? await Closed.EndAsync(cancellationToken)
             : await new ReplicaDetach(context.Files).ReachAsync(
@@ -130,8 +130,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
                 cancellationToken
             );
         Rewound.Remove();
-        Origin.CheckSilent(order, end);
-        Origin.CheckSetBack(end);
+        HistoryCheck.CheckDetached(order, end);
+        HistoryCheck.CheckSetBack(end);
         return end;
     }
 

@@ -10,8 +10,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// stop for a switchover.</summary>
 /// <remarks>An order is what the cluster log demands of this server; its entry is its log index. The list is
 /// <c>synchronous_standby_names</c>. It is proven, or in force, once a test commit has shown that PostgreSQL uses it.
-/// Only then may a failover rely on it. A closed replica accepts no session, and is promoted with <c>pg_ctl</c>.
-/// <c>context.Memory</c> is this node's state file for the database.</remarks>
+/// Only then may a failover rely on it. A closed replica accepts no session, and is promoted with
+/// <c>pg_ctl</c>.</remarks>
 internal sealed class PrimaryOrders(
     ReplicaContext context,
     LocalSession local,
@@ -35,25 +35,27 @@ internal sealed class PrimaryOrders(
     /// milliseconds.</summary>
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly FormerServer _former = new(context);
+    private readonly FormerServer _formerServer = new(context);
     private Serve? _unproven;
 
     /// <summary>Promotes the server, at most once for each entry of the log. It cannot be cancelled, because PostgreSQL
     /// does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
     {
-        if (context.Memory.Stored.Used == order.Entry)
+        if (context.StateFile.Stored.Used == order.Entry)
             return;
-        if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal)
+        if (own.Server.Running is not { IsPrimary: false } || own.HistoryCheck.LacksStandbySignal)
             _ = await own.DetachServerAsync(order, CancellationToken.None);
-        if (order.History is [.., var promoted] && promoted.Copy != context.Memory.Stored.Name)
+        // The detach renames data that fail its checks. The promotion was not meant for those.
+        if (order.History is [.., var promoted] && promoted.Copy != context.StateFile.Stored.Name)
             return;
         state.Progress = state.Progress with { IsPromoting = true };
         var log = new ServerLog(context.Files);
         try
         {
-            context.Memory.Use(order.Entry);
-            context.Memory.Follow(order.Loss);
+            // Stored first, so that a crash cannot lead to a second start as a primary under this entry.
+            context.StateFile.Use(order.Entry);
+            context.StateFile.Follow(order.Loss);
             if (TablespaceLink.WhyLacking(context.Files) is { } why)
                 throw new DatabaseException(why);
             var promotion = new ReplicaPromotion(own.Server, own.Settings, own.Limits);
@@ -63,9 +65,10 @@ internal sealed class PrimaryOrders(
                     ? promotion.RunClosedAsync(own.Closed, local, order.List, CancellationToken.None)
                     : promotion.RunAsync(session, order.List, CancellationToken.None)
             );
-            if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From))
+            // A primary that has not replayed all WAL that it reported may lack acknowledged commits.
+            if (order.History is [.., var last] && own.HistoryCheck.MarkStrayIfPromotedEarly(last.From))
                 await own.StopAtOnceAsync();
-            context.Memory.SetRunByHand(false);
+            context.StateFile.SetRunByHand(false);
         }
         catch (DatabaseException e)
         {
@@ -111,11 +114,11 @@ internal sealed class PrimaryOrders(
         (state.Pause, state.FailedPromotion, state.RecentPromotionFailure.Reason) = (null, null, null);
         state.ClearOrderProblems();
         // A daemon that was killed during the promotion has not put standby.signal back.
-        if (own.Origin.LacksSignal)
+        if (own.HistoryCheck.LacksStandbySignal)
             own.Server.WriteStandbySignal();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
-        own.EndOverrides();
-        await upkeep.LetNodesInAsync(session, cancellationToken);
+        own.UndoOverridingSettings();
+        await upkeep.EnsureNodeRoleAsync(session, cancellationToken);
         if (context.Slots().Logical)
             await upkeep.Slots.ServeAsync(order.List, session, cancellationToken);
         var proof = new ListProof(context.Files, own.Settings).EnforceAsync(
@@ -134,14 +137,14 @@ internal sealed class PrimaryOrders(
             );
         var since = await proof;
         state.ClearOrderProblems();
-        _former.Forget();
+        _formerServer.Forget();
         // Check the archive's backlog first: a failback may begin with the first report that shows the list in force.
         await upkeep.Archive.CheckBacklogAsync(session, cancellationToken);
         state.Progress = state.Progress with { List = order.List, InForceSince = since };
         // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
-        if (context.Memory.Stored.IsPromoting && !context.Slots().Physical.IsEmpty)
+        if (context.StateFile.Stored.IsPromoting && !context.Slots().Physical.IsEmpty)
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
-        context.Memory.EndPromotion();
+        context.StateFile.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var facts = await ServerFacts.TakeAsync(session, null, context.Receiver, cancellationToken);
         if (facts.CheckpointTimeline < facts.End.Timeline)

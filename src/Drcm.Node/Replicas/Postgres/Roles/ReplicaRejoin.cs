@@ -10,12 +10,12 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Makes this node's data fit to follow the primary, with <c>pg_rewind</c> or a base backup.
 /// <see cref="RejoinRule"/> chooses between them.</summary>
 /// <remarks>A new node needs this, and so does a former primary after a failover. A copy is one node's data, named by
-/// its <c>application_name</c>. <c>hold</c> forbids changes in maintenance.</remarks>
+/// its <c>application_name</c>.</remarks>
 /// <param name="progress">Receives the part of a base backup that has been copied: 0 to 1.</param>
 internal sealed class ReplicaRejoin(
     ReplicaContext context,
     DatabaseServer server,
-    MaintenanceHold hold,
+    MaintenanceHold maintenance,
     Action<double> progress
 )
 {
@@ -62,17 +62,17 @@ internal sealed class ReplicaRejoin(
             || !await PgRewind.IsPossibleAsync(context.Files, primary, cancellationToken)
         )
             return false;
-        hold.RefuseChange();
+        maintenance.RefuseChange();
         var rewind = new PgRewind(context.Files, context.Folders);
         await rewind.PrepareAsync(primary, fork, cancellationToken);
         new DivergedWal(context).Save(fork, end, evidence);
-        hold.RefuseChange();
+        maintenance.RefuseChange();
         await server.StopAsync(cancellationToken);
         context.Safety.Verified(context.Subject, context.Files.Data, $"they are rewound, and {evidence}");
         try
         {
             await rewind.RunAsync(primary, cancellationToken);
-            context.Memory.Forget();
+            context.StateFile.ForgetWalEnd();
             new RewindMark(context.Files).Set(history[^1].At);
             return true;
         }
@@ -89,13 +89,13 @@ internal sealed class ReplicaRejoin(
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
     public async Task ReplaceAsync(PrimaryAddress primary, FormerData former, CancellationToken cancellationToken)
     {
-        hold.RefuseChange();
+        maintenance.RefuseChange();
         await Removal.WaitAsync(cancellationToken);
         var copied = await _backup.CopyAsync(primary, progress, cancellationToken);
-        hold.RefuseChange();
+        maintenance.RefuseChange();
         await server.StopAtOnceAsync();
         new FormerServer(context).Forget();
-        context.Memory.Replace();
+        context.StateFile.Replace();
         await _backup.UseAsync(copied, context.Unused.IsIn(context.Files) ? FormerData.Unused : former);
         new RewindMark(context.Files).Remove();
         context.Agreement.Forget();

@@ -42,7 +42,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
         """;
 
-    private string Slot => ReplicaSlots.Of(context.Memory.Stored.Name);
+    private string Slot => ReplicaSlots.Of(context.StateFile.Stored.Name);
 
     /// <summary>Starts the server as a replica of that primary. A rewound copy accepts no session before it has
     /// received WAL, so it needs its slot during the start.</summary>
@@ -146,16 +146,16 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     {
         if (await session.OneAsync(Archiver, cancellationToken) is not { } setting)
             return;
-        settings.Follow(primary, context.Memory.Stored.Name, Slot, setting);
+        settings.Follow(primary, context.StateFile.Stored.Name, Slot, setting);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
 
     private void WriteSettings(PrimaryAddress primary)
     {
-        context.Memory.TakePlainName();
+        context.StateFile.TakePlainName();
         if (context.LacksSlot)
-            context.Memory.TakeSlot();
-        settings.Follow(primary, context.Memory.Stored.Name, Slot);
+            context.StateFile.TakeSlot();
+        settings.Follow(primary, context.StateFile.Stored.Name, Slot);
     }
 
     private async Task AskForSlotAsync(

@@ -13,7 +13,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// (<c>Serve</c> as the primary, or <c>Follow</c> one): maintains access rules, replication slots and the WAL archive,
 /// compares a replica with its primary, and finds problems. Others may change settings, roles, files and keys at any
 /// time. Without these checks, the damage might show only at the next failover.</summary>
-internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
+internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maintenance)
 {
     /// <summary>Interval between comparisons, each of which opens a session on the primary.</summary>
     private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(30);
@@ -29,7 +29,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 
     public WalArchive Archive { get; } = new(context);
 
-    public SettingsRollout Shared { get; } = new(context, hold);
+    public SettingsRollout SettingsRollout { get; } = new(context, maintenance);
 
     /// <summary>See <see cref="ReplicaReport.Settings"/>.</summary>
     public ReplicaSettings? Settings { get; private set; }
@@ -38,7 +38,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 
     /// <summary>A replica: what clients of the primary would miss here, with the remedy; null: nothing is
     /// known.</summary>
-    public string? Unlike { get; private set; }
+    public string? DifferenceFromPrimary { get; private set; }
 
     /// <summary>A replica: the newest report of its primary; null: none is known.</summary>
     public ReplicaReport? Primary { get; private set; }
@@ -52,7 +52,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     /// <summary>Follows changes of the nodes, and of the administrator's <c>pg_hba.conf</c>.</summary>
     /// <returns>Why the former lines stay in force; null: they do not.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task<string?> KeepAccessAsync(DatabaseSession session, CancellationToken cancellationToken)
+    public async Task<string?> UpdateAccessRulesAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var (hasChanged, why) = (false, default(string));
         _ = BestEffort.Do(() => hasChanged = _settings.WriteIncluded(), reason => why = reason);
@@ -63,7 +63,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 
     /// <summary>Makes sure that the primary has the role with which the other nodes log in.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
-    public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
+    public async Task EnsureNodeRoleAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         if (!context.Nodes().IsEmpty)
             await NodeRole.EnsureAsync(session, context.Addresses(context.Self).Password, cancellationToken);
@@ -80,7 +80,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     {
         if (order is Serve serve)
         {
-            await LetNodesInAsync(session, cancellationToken);
+            await EnsureNodeRoleAsync(session, cancellationToken);
             await Slots.ServeAsync(serve.List, session, cancellationToken);
             await KeepSlotsAsync(serve.List, session, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
@@ -100,7 +100,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         {
             await CompareAsync(order, session, cancellationToken);
             var differing = ReplicaSettings.ListOf(order is Follow ? _comparison.Differing : []);
-            var settings = Shared.Report with { Differing = differing };
+            var settings = SettingsRollout.Report with { Differing = differing };
             Settings = settings == ReplicaSettings.None ? null : settings;
             await MaskUnitAsync(cancellationToken);
         }
@@ -127,7 +127,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         return
         [
             .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.IgnoresReloads, unwritable),
-            .. AsProblems(ProblemCode.Settings, [Shared.Fault]),
+            .. AsProblems(ProblemCode.Settings, [SettingsRollout.Fault]),
             .. AsProblems(ProblemCode.ReplicationSlots, [Slots.Problem]),
             .. AsProblems(ProblemCode.Files, [new ServerFolders(context.Files).WhyNoLog()]),
             .. AsProblems(ProblemCode.Tls, [await TlsFiles.FindAsync(session, cancellationToken)]),
@@ -142,8 +142,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         texts.SelectMany(text => ReplicaProblem.IfAny(code, ProblemEffects.None, text));
 
     /// <summary>Sets restored data aside that nobody has asked for.</summary>
-    public Task TidyAsync(CancellationToken cancellationToken) =>
-        Removal.Ended.IsCompleted && !hold.IsOn
+    public Task SetAsideUnusedRestoresAsync(CancellationToken cancellationToken) =>
+        Removal.Ended.IsCompleted && !maintenance.IsOn
             ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
             : Task.CompletedTask;
 
@@ -183,7 +183,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     /// revealed its unit.</summary>
     private async Task MaskUnitAsync(CancellationToken cancellationToken)
     {
-        if (_isMasked || hold.IsOn || context.Unit is not { } unit)
+        if (_isMasked || maintenance.IsOn || context.Unit is not { } unit)
             return;
         await DistributionUnit.MaskAsync(context, unit, cancellationToken);
         _isMasked = true;
@@ -191,15 +191,16 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 
     private async Task CompareAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
+        // Results from the server's other role no longer apply.
         if (_compared?.IsPrimary != (order is Serve))
-            (_compared, Unlike, _whyClosed) = (null, null, null);
+            (_compared, DifferenceFromPrimary, _whyClosed) = (null, null, null);
         // A reload may have brought another certificate, and a promotion another primary.
         var loadedAt = await session.OneAsync("select pg_conf_load_time()::text", cancellationToken);
-        var basis = (Shared.Reloads, loadedAt, (order as Follow)?.Entry);
+        var basis = (SettingsRollout.Reloads, loadedAt, (order as Follow)?.Entry);
         if (_basis != basis && _compared is { } former)
             _compared = former with { At = 0 };
         _basis = basis;
-        var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
+        var (own, ofPrimary) = (SettingsRollout.Report, Primary?.Settings);
         // Replica and primary get new lines of cm.cfg one after the other.
         var other = ofPrimary ?? ReplicaSettings.None;
         if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", ""))
@@ -216,7 +217,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         try
         {
             if (order is Follow follow)
-                Unlike = await _comparison.WhyNotAlikeAsync(
+                DifferenceFromPrimary = await _comparison.WhyNotAlikeAsync(
                     server,
                     session,
                     context.Addresses(follow.Primary),

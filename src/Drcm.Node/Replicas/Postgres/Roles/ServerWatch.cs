@@ -54,7 +54,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
 
     /// <summary>The last poll has got no answer yet.</summary>
-    public bool IsAsking => _poll is { IsCompleted: false };
+    public bool IsQueryPending => _poll is { IsCompleted: false };
 
     /// <summary>A primary: the replicas that confirm late.</summary>
     public ImmutableArray<string> Late { get; private set; } = [];

@@ -12,8 +12,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <remarks>The lines are the settings and <c>pg_hba.conf</c> rules in cm.cfg; a digest identifies one version of them.
 /// A trial reloads the server with them and opens a new session; if that works, they are accepted. A limit is a setting
 /// such as <c>max_connections</c>, for which a replica needs at least its primary's value. The order <c>Serve</c> means
-/// that this server is the primary. <c>hold</c> is maintenance mode.</remarks>
-internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold hold)
+/// that this server is the primary.</remarks>
+internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold maintenance)
 {
     /// <summary>How long a replica waits for each replica whose name sorts before its own, which may hang or be in
     /// maintenance.</summary>
@@ -80,7 +80,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             file.Refused = null;
         var others = wanted == file.Accepted ? [] : await OthersAsync(cancellationToken);
         RefusedSettings? refused = null;
-        if (!hold.IsOn && (asked is not null || (wanted != file.Accepted && IsDue(order, others))))
+        if (!maintenance.IsOn && (asked is not null || (wanted != file.Accepted && IsDue(order, others))))
         {
             refused = await _trial.RunAsync(wanted, session, cancellationToken);
             // If lines that were already accepted fail, the fault is in the administrator's own files.
@@ -91,14 +91,14 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             file.Refused is { } lasting
                 ? "it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: "
                     + $"{lasting.Why}"
-            : wanted != file.Accepted && order is Serve && !others.Any(IsStreamingReplica) && !hold.IsOn
+            : wanted != file.Accepted && order is Serve && !others.Any(IsStreamingReplica) && !maintenance.IsOn
                 ? "no replica can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
             : null;
         if (asked is null)
             return;
         _reload = null;
         Reloads++;
-        asked.SetResult(hold.IsOn ? "it is in maintenance" : refused?.Why);
+        asked.SetResult(maintenance.IsOn ? "it is in maintenance" : refused?.Why);
     }
 
     private static bool IsStreamingReplica(ReplicaReport report) =>
@@ -119,8 +119,9 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             return true;
         if (order is Serve)
             return context.IsOnlyReplica();
+        // Nobody has tried the lines yet. The replicas take turns in the order of their names.
         var before = others.Count(c =>
-            IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0
+            IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.StateFile.Stored.Name) < 0
         );
         return now - _wanted.Since >= before * Turn;
     }
@@ -151,7 +152,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
     private async Task<ReplicaReport[]> OthersAsync(CancellationToken cancellationToken) =>
         [
             .. (await context.ReplicaReports().WaitAsync(cancellationToken)).Where(c =>
-                c.Copy != context.Memory.Stored.Name
+                c.Copy != context.StateFile.Stored.Name
             ),
         ];
 }

@@ -78,15 +78,15 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
     public bool HasOtherDatabase { get; set; }
 
-    public bool IsReplacementAsked => _replacement is not null;
+    public bool IsReinitRequested => _replacement is not null;
 
     /// <summary>Registers an operator's request for a new base backup. The next attempt at an order takes it.</summary>
     /// <returns>Why the data were not replaced; null: they were.</returns>
-    public Task<string?> AskReplacementAsync() =>
+    public Task<string?> RequestReinitAsync() =>
         (_replacement ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     /// <returns>Null: there is no request.</returns>
-    public TaskCompletionSource<string?>? TakeReplacement() => Interlocked.Exchange(ref _replacement, null);
+    public TaskCompletionSource<string?>? TakeReinitRequest() => Interlocked.Exchange(ref _replacement, null);
 
     /// <summary>Records the progress of a base backup. Clears the error of an attempt that failed at once, because this
     /// one has come further.</summary>

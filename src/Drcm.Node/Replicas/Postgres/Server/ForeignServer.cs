@@ -6,14 +6,14 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Stops a PostgreSQL server that the distribution or an administrator has started, and masks its unit. Such a
 /// server does not read drcm's settings, so drcm has to restart it.</summary>
-internal sealed class ForeignServer(ReplicaContext context, DatabaseServer server, MaintenanceHold hold)
+internal sealed class ForeignServer(ReplicaContext context, DatabaseServer server, MaintenanceHold maintenance)
 {
     /// <exception cref="OperationCanceledException">It may still run.</exception>
     public async Task EndAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         if (server.Running is not { } running || running.IsOwn(context.Files))
             return;
-        hold.RefuseChange();
+        maintenance.RefuseChange();
         new FormerServer(context).Note(running);
         if (running.Unit() is { } unit)
             await DistributionUnit.MaskAsync(context, unit, cancellationToken);

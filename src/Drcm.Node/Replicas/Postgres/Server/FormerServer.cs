@@ -16,7 +16,7 @@ internal sealed class FormerServer(ReplicaContext context)
     private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
     private readonly DatabaseFiles _files = context.Files;
-    private readonly string _path = $"{context.Memory.Path}@before";
+    private readonly string _path = $"{context.StateFile.Path}@before";
 
     public bool IsNoted => File.Exists(_path);
 

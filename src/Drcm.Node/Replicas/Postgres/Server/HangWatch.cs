@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// <summary>Stops a server that hangs without an error while the cluster waits for it. In a takeover, the server is
 /// then restarted and reports its WAL position. If it was to be the first primary, the leader can withdraw the
 /// database, which undoes <c>drcm postgres init</c>.</summary>
-internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
+internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintenance)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
@@ -17,7 +17,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
     public string? Problem { get; private set; }
 
     /// <summary>The log would withdraw the database if this node gave up.</summary>
-    public bool MayGiveUp => context.MayGiveUp() && !hold.IsOn && new FormerServer(context).IsNoted;
+    public bool MayGiveUp => context.MayGiveUp() && !maintenance.IsOn && new FormerServer(context).IsNoted;
 
     /// <summary>Runs an operation on the server, and aborts it if the server hangs. Its exceptions are passed
     /// on.</summary>
@@ -35,7 +35,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
                 return null;
             }
             await end.CancelAsync();
-            hold.MayStart = true;
+            maintenance.MayStart = true;
             // A promotion cannot be cancelled, but fails without its server. A foreign server may still serve.
             do
             {

@@ -59,7 +59,7 @@ internal sealed class ServerEnvironment(DatabaseFiles files)
 
     /// <summary>Warnings about the variables and pg_ctl options that the running server loses when drcm restarts it.
     /// Values may be secret, and are left out.</summary>
-    public IEnumerable<string> Ending(Postmaster server)
+    public IEnumerable<string> WarningsOfLostSettings(Postmaster server)
     {
         var names = BestEffort
             .Read(() => File.ReadAllText($"/proc/{server.Id}/environ"), "")

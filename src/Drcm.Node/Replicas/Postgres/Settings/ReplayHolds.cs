@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <summary>Resumes a replica's paused WAL replay and removes an apply delay, except in maintenance. Such a replica
 /// still confirms commits. But a takeover would first have to replay them all, and the replica connects to no new
 /// primary.</summary>
-internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
+internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold maintenance)
 {
     public const string Delay = "recovery_min_apply_delay";
 
@@ -19,7 +19,7 @@ internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
         """;
 
     /// <summary>The pause or delay that stays because of maintenance, as a clause; null: none.</summary>
-    public string? Left { get; private set; }
+    public string? LeftForMaintenance { get; private set; }
 
     /// <summary>Ends the pause and the delay. The server must have no recovery target: resuming at that target would
     /// promote it.</summary>
@@ -29,8 +29,8 @@ internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
         var (isPaused, isDelayed) = await session.AskAsync(Query, cancellationToken) is [[var paused, var delayed]]
             ? (paused == "t", delayed == "t")
             : (false, false);
-        var isLeft = hold.IsOn && (isPaused || isDelayed);
-        Left = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : null;
+        var isLeft = maintenance.IsOn && (isPaused || isDelayed);
+        LeftForMaintenance = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : null;
         if (isLeft)
             return;
         if (isPaused)

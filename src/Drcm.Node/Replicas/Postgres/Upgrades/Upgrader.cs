@@ -32,7 +32,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     private const int UpdatesMax = 40;
 
     private readonly DatabaseFiles _files = context.Files;
-    private readonly UpgradeStateFile _stateFile = new(context.Memory);
+    private readonly UpgradeStateFile _stateFile = new(context.StateFile);
     private readonly CancellationTokenSource _end = new();
 
     /// <summary>The lock on the new cluster. No order waits for it.</summary>
@@ -80,14 +80,14 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             await dataLock.WaitAsync(running.Token);
             try
             {
-                if (stoppedAfter()?.Value != goal.After || context.Memory.Stored.Used.Value != goal.After)
+                if (stoppedAfter()?.Value != goal.After || context.StateFile.Stored.Used.Value != goal.After)
                     throw new DatabaseException("the database is not stopped, or has had another primary");
                 if (!ControlFile.Of(_files).IsStoppedPrimary)
                     throw new DatabaseException("it has not stopped in order");
                 // A checkpoint before the stored WAL position means that somebody has restored older data (rule 7).
-                if (ControlFile.Of(_files).Checkpoint < context.Memory.Stored.Known.Position)
+                if (ControlFile.Of(_files).Checkpoint < context.StateFile.Stored.Known.Position)
                     throw new DatabaseException("its data are older than those with which it has served");
-                return await UpgradeAsync(prepared, note with { Copy = context.Memory.NewName() }, running.Token);
+                return await UpgradeAsync(prepared, note with { Copy = context.StateFile.NewName() }, running.Token);
             }
             finally
             {
@@ -105,7 +105,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     public async Task RemoveObsoleteAsync(ReplicaOrder order)
     {
         // A takeover must not wait for the deletion.
-        if (order is StopReplica)
+        if (order is StopManaging)
             await TidyAsync(long.MaxValue);
         else if (order is (Serve or Follow) and { History: [.., var last] } && _stateFile.Note?.After < last.At.Value)
             _ = Task.Run(() => TidyAsync(last.At.Value), CancellationToken.None);
@@ -146,7 +146,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         {
             // Record a promotion in progress. After a power cut, the missing standby.signal would otherwise look like a
             // promotion by hand (rule 9).
-            context.Memory.Use(context.Memory.Stored.Used);
+            context.StateFile.Use(context.StateFile.Stored.Used);
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
             NewCluster.WriteSettings(context, files);
             await prepared.Program.RunAsync(token);
@@ -191,7 +191,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                 SiblingFolders.Move($"{control}.old", control);
         });
         new DatabaseServer(_files).WriteStandbySignal();
-        context.Memory.EndPromotion();
+        context.StateFile.EndPromotion();
         _stateFile.Store(note with { After = 0, Copy = "" });
         context.Notice($"{context.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");
     }

@@ -37,7 +37,7 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>How long a former primary repeats its last mark, so that the next primary sees it.</summary>
     private static readonly TimeSpan LastMarkTime = TimeSpan.FromSeconds(10);
 
-    private readonly ArchiveMarkFile _file = new($"{context.Memory.Path}@archive");
+    private readonly ArchiveMarkFile _file = new($"{context.StateFile.Path}@archive");
     private readonly ArchiveQueue _queue = new(context.Files);
 
     private long? _stoppedAt;
@@ -154,7 +154,7 @@ internal sealed class WalArchive(ReplicaContext context)
     {
         if (
             Mark is not { } mark
-            || mark.At != context.Memory.Stored.Used
+            || mark.At != context.StateFile.Stored.Used
             || ControlFile.Of(context.Files) is not { System: not 0, IsReplica: false }
         )
             return;

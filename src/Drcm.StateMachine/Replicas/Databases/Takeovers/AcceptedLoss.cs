@@ -145,8 +145,8 @@ internal static class AcceptedLoss
             return $"{last.Node} is reachable from {Words.List(heardBy)}, and may still acknowledge rows of {name}: "
                 + "switch it off first";
         return
-            !DatabaseDecider.MayOtherContinue(database, view)
-            && Succession.IsEnough(database, view.Copies.Where(view.IsUp))
+            !DatabaseDecider.RisksSplitBrain(database, view)
+            && Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp))
             ? $"the nodes that are up have every acknowledged row of {name}: nothing has to be lost"
             : null;
     }

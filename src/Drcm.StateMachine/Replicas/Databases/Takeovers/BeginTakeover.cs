@@ -16,11 +16,11 @@ internal static class BeginTakeover
         if ((view.IsMaintained && database.Move is null) || WhyReplaced(database, view) is not { } why)
             return null;
         // Without successors that could answer, the last primary may still return as it is.
-        if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        if (!Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
             return null;
         return new ReasonedEvent(
             new DatabaseTakeoverBegun(database.Name, database.Last.At),
-            $"{why}: its replicas report how much they have{DatabaseView.SlotsLeft(view.Of(database.Last.Node))}"
+            $"{why}: its replicas report how much they have{DatabaseView.LostSlotsClause(view.Of(database.Last.Node))}"
         );
     }
 
@@ -32,6 +32,7 @@ internal static class BeginTakeover
             return $"{last.Node}, the primary of {database.FullName}, is down";
         if (view.WithoutCopy.Contains(last.Node))
             return $"{last.Node}, the primary of {database.FullName}, does not find its data";
+        // A report from before the promotion says nothing about this primary.
         if (view.Of(last.Node) is not { } report || report.Entry < last.At)
             return null;
         if (report.IsUnable && HasSuccessor(database, view, report))
@@ -40,6 +41,7 @@ internal static class BeginTakeover
                 : $"{last.Node} cannot be the primary of {database.FullName} at present";
         if (report.Copy != last.Copy)
             return $"{last.Node} has other data of {database.FullName} than when it was promoted";
+        // The server has stopped only if it has used its promotion, and is no primary any more.
         if (report.Used != last.At || report.Role is not (ReplicaRole.Down or ReplicaRole.Standby))
             return null;
         return database.Move is { } move
@@ -54,7 +56,7 @@ internal static class BeginTakeover
     {
         var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);
         return counted.Any(c =>
-            ChoosePrimary.IsCandidate(database, view, c) && Succession.MayFollow(database, counted, c)
+            ChoosePrimary.IsCandidate(database, view, c) && Succession.MayBePromoted(database, counted, c)
         );
     }
 }

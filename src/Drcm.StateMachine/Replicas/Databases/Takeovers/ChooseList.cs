@@ -5,10 +5,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Chooses the synchronous replicas, called the list (<c>synchronous_standby_names</c>): those that receive
 /// and confirm the primary's WAL. Each change is an entry in the replicated log (rule 2).</summary>
-/// <remarks>The leader calls it, so that commits do not keep waiting for a lost replica. With <c>sync=always</c>
-/// (<c>IsAlways</c>), they wait rather than use too few. <c>view</c> has the nodes' reports on their data (copies),
-/// <c>Last</c> is the newest promotion, and the successors are the replicas that may replace that primary. The numbered
-/// rules are in docs/internals/postgres.md.</remarks>
+/// <remarks>The leader calls it, so that commits do not keep waiting for a lost replica. With <c>sync=always</c>, they
+/// wait rather than use too few. <c>view</c> has the nodes' reports on their data (copies), <c>Last</c> is the newest
+/// promotion, and the successors are the replicas that may replace that primary. The numbered rules are in
+/// docs/internals/postgres.md.</remarks>
 internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -58,7 +58,7 @@ internal static class ChooseList
         ReplicaReport primary,
         ReportedReplica replica
     ) =>
-        view.IsLasting(replica)
+        view.MayBeSynchronous(replica)
         && replica.Node != database.Last.Node
         && replica.Report.Receipt == StreamState.Streaming
         && replica.Report.Entry == database.Last.At
@@ -74,7 +74,7 @@ internal static class ChooseList
         // Replicas may notice the death of the primary before the log does. They have to stay its successors.
         var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
         return view
-            .Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != StreamState.Lost))
+            .Copies.Where(c => view.MayBeSynchronous(c) && (mayBeDead || c.Report.Receipt != StreamState.Lost))
             .Select(c => c.Report.Copy)
             .Intersect(database.List.Copies);
     }

@@ -59,7 +59,7 @@ internal static class ChoosePrimary
             return null;
         if (Awaited(database, view, answers, chosen) is not [_, ..] awaited)
             return null;
-        var (timeout, aim) = ForTarget(database, view, answers, chosen) is []
+        var (timeout, aim) = AwaitedForTarget(database, view, answers, chosen) is []
             ? (SwitchoverTarget.AnswerTime, $"to check that {database.Last.Node} has lost no WAL")
             : (SwitchoverTarget.Timeout(database), $"so that {database.Move!.Node} can take over");
         return $"{database.FullName} waits up to {Words.Seconds(timeout)} for an answer from "
@@ -67,7 +67,7 @@ internal static class ChoosePrimary
     }
 
     /// <summary>The node that would be promoted if its disk had room; null: the takeover lacks no room.</summary>
-    public static NodeId? WithoutRoom(DatabaseState database, DatabaseView view)
+    public static NodeId? CandidateWithFullDisk(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
         var haveAnswered =
@@ -75,14 +75,14 @@ internal static class ChoosePrimary
         return haveAnswered && Best(database, view, answers) is null
             ? answers
                 .Where(a => view.IsUp(a) && !a.Report.IsHung && !a.IsSetBack && !view.IsPassedOver(database, a))
-                .FirstOrDefault(a => Succession.MayFollow(database, answers, a))
+                .FirstOrDefault(a => Succession.MayBePromoted(database, answers, a))
                 ?.Node
             : null;
     }
 
     /// <summary>Whether the replica could be promoted now, if it had all commits.</summary>
     public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica replica) =>
-        view.IsAble(replica) && !view.IsPassedOver(database, replica);
+        view.IsFitForPrimary(replica) && !view.IsPassedOver(database, replica);
 
     /// <summary>The answers: reports of replicas that have detached for this takeover. After any other report, a
     /// replica may have confirmed more commits (rule 4).</summary>
@@ -96,7 +96,7 @@ internal static class ChoosePrimary
             .ThenByDescending(a => a.Report.End)
             .ThenBy(a => a.Report.RefusesReplicas)
             .ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
-            .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
+            .FirstOrDefault(a => Succession.MayBePromoted(database, answers, a));
 
     /// <summary>Nodes that get time to answer before the chosen replica is promoted.</summary>
     private static NodeId[] Awaited(
@@ -105,12 +105,12 @@ internal static class ChoosePrimary
         ReportedReplica[] answers,
         ReportedReplica chosen
     ) =>
-        ForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
+        AwaitedForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
         : view.TakeoverFor >= SwitchoverTarget.AnswerTime ? []
         : SetBack.Awaited(database, view, answers, chosen);
 
     /// <summary>Nodes whose answers may still let the target of a switchover be promoted.</summary>
-    private static NodeId[] ForTarget(
+    private static NodeId[] AwaitedForTarget(
         DatabaseState database,
         DatabaseView view,
         ReportedReplica[] answers,
@@ -133,7 +133,7 @@ internal static class ChoosePrimary
         // After an accepted loss, all others are replaced.
         var ready = view.ListOf(
             answers
-                .Where(a => a != chosen && !database.IsLossAccepted && view.IsLasting(a))
+                .Where(a => a != chosen && !database.IsLossAccepted && view.MayBeSynchronous(a))
                 .Where(a => Lineage.Contains(history, a.Report.End))
                 .Select(a => a.Report.Copy)
         );

@@ -15,7 +15,7 @@ public static class DatabaseDecider
     {
         if (AcceptedLoss.AfterRecovery(database, view) is { } accepted)
             return accepted;
-        if (MayOtherContinue(database, view))
+        if (RisksSplitBrain(database, view))
             return null;
         return database.AwaitsPrimary
             ? ChoosePrimary.Next(database, view)
@@ -27,7 +27,7 @@ public static class DatabaseDecider
     /// <summary>Whether a decision risks a split brain: of two nodes without a witness, the lost node may have
     /// continued alone earlier (rule 8). Without successors, only the last primary can do that. An operator may know
     /// that it has not.</summary>
-    internal static bool MayOtherContinue(DatabaseState database, DatabaseView view) =>
+    internal static bool RisksSplitBrain(DatabaseState database, DatabaseView view) =>
         view is { IsAlone: true, HasWatched: false }
         && !database.Successors.IsNobody
         && !database.IsLossAccepted

@@ -127,7 +127,7 @@ public sealed record DatabaseOutlook(
         if (!IsDecidable)
             return "would have no quorum";
         var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
-        if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, answering))
+        if (State.Successors.Copies.Contains(report.Copy) && Succession.CoversAllCommits(State, answering))
             return null;
         return report.Receipt == StreamState.Lost ? WhyLost : "may lack the newest rows";
     }

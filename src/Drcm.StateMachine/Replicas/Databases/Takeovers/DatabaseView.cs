@@ -75,7 +75,7 @@ public sealed record DatabaseView
 
     /// <summary>A clause about the user slots that a takeover loses, for the end of an event's reason; empty: there are
     /// none.</summary>
-    public static string SlotsLeft(ReplicaReport? primary) =>
+    public static string LostSlotsClause(ReplicaReport? primary) =>
         primary is { UserSlots: [_, ..] slots } ? $"; another primary will not have the replication slots {slots}" : "";
 
     /// <summary>The nodes that still receive WAL from the last primary, although its node is down.</summary>
@@ -92,11 +92,11 @@ public sealed record DatabaseView
     public bool IsUp(ReportedReplica replica) => Up.Contains(replica.Node);
 
     /// <summary>Whether the replica may be synchronous: its node is up, and neither parting nor remote.</summary>
-    public bool IsLasting(ReportedReplica replica) =>
+    public bool MayBeSynchronous(ReportedReplica replica) =>
         IsUp(replica) && !Parting.Contains(replica.Node) && !Remote.Contains(replica.Node);
 
     /// <summary>Whether the replica is fit to become the primary now, if it has all commits.</summary>
-    public bool IsAble(ReportedReplica replica) => IsUp(replica) && !replica.Report.IsUnable && !replica.IsSetBack;
+    public bool IsFitForPrimary(ReportedReplica replica) => IsUp(replica) && !replica.Report.IsUnable && !replica.IsSetBack;
 
     /// <summary>Whether the replica is not promoted because it is remote (rule 5). The last primary and its successors
     /// are exempt, because they may be the only ones with all commits. A remote replica is a successor if it was

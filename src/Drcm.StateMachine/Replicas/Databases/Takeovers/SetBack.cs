@@ -46,7 +46,7 @@ internal static class SetBack
         var isSwitchedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
         if (!Applies(database) || isSwitchedOver)
             return [];
-        if (Succession.MayFollow(database, answers.Where(a => !IsLast(database, a)), chosen))
+        if (Succession.MayBePromoted(database, answers.Where(a => !IsLast(database, a)), chosen))
             return [];
         var members = database.Successors.Members.Union(database.List.Members);
         var isAnyUnheard = !members.IsSubsetOf(view.Copies.Select(c => c.Report.Copy));

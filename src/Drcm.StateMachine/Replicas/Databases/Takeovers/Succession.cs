@@ -12,7 +12,7 @@ internal static class Succession
 {
     /// <summary>Whether these replicas include one that has every acknowledged commit: the last primary, or n - k + 1
     /// successors. After a possible split brain, the last primary and all successors are needed.</summary>
-    public static bool IsEnough(DatabaseState database, IEnumerable<ReportedReplica> replicas)
+    public static bool CoversAllCommits(DatabaseState database, IEnumerable<ReportedReplica> replicas)
     {
         var all = database.Successors.Members;
         if (database.IsInDoubt)
@@ -34,9 +34,9 @@ internal static class Succession
 
     /// <summary>Whether a replica may be promoted: it has at least as much WAL as enough others.</summary>
     /// <param name="answers">Reports of this takeover.</param>
-    public static bool MayFollow(
+    public static bool MayBePromoted(
         DatabaseState database,
         IEnumerable<ReportedReplica> answers,
         ReportedReplica replica
-    ) => IsEnough(database, answers.Where(a => a.Report.End <= replica.Report.End));
+    ) => CoversAllCommits(database, answers.Where(a => a.Report.End <= replica.Report.End));
 }

@@ -15,7 +15,7 @@ internal static class WhyNoPrimary
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
         var (why, last) = (Of(database, view), database.Last.Node);
-        return why is null || listed.Contains(last) || Succession.IsEnough(database, view.Copies.Where(view.IsUp))
+        return why is null || listed.Contains(last) || Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp))
             ? why
             : $"cm.cfg no longer lists {last} for {database.FullName}, "
                 + $"so list it again or use drcm config rollback; {why}";
@@ -35,14 +35,14 @@ internal static class WhyNoPrimary
         }
         if (view.IsMaintained && !database.AwaitsPrimary)
             return $"{name} has no primary and is in maintenance: {why}";
-        if (database.IsJustRestored && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        if (database.IsJustRestored && !Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
         {
             return database.Restores.IsEmpty
                 ? $"{name} waits for the upgraded data on {last}; if that node is lost, the manual has the way back"
                 : $"{name} waits for the restored data on {last}; if that node is lost, run "
                     + $"{database.Id.Kind.Command("restore")} on another one";
         }
-        if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        if (!Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
         {
             if (AcceptedLoss.WhyStillServing(database, view) is { } serving)
                 return serving;
@@ -50,7 +50,7 @@ internal static class WhyNoPrimary
                 return OfSetBack(database, view, finding);
         }
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : RestoreAdvice(database, view);
-        if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        if (database.IsInDoubt && !Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
         {
             if (view.Up.Count > 1 && view.Up.All(node => view.Of(node) is not null))
             {
@@ -60,13 +60,13 @@ internal static class WhyNoPrimary
             return $"{name} waits for the other node, which may have continued alone with newer rows"
                 + AcceptedLoss.Remedy(database, view, "that node");
         }
-        if (DatabaseDecider.MayOtherContinue(database, view))
+        if (DatabaseDecider.RisksSplitBrain(database, view))
             return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
-        if (Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+        if (Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
         {
             if (!view.Copies.Any(c => ChoosePrimary.IsCandidate(database, view, c)))
                 return $"{name} has no node that can be its primary at present: {why}";
-            if (ChoosePrimary.WithoutRoom(database, view) is not { } unable)
+            if (ChoosePrimary.CandidateWithFullDisk(database, view) is not { } unable)
                 return null;
             var lacking = view.Of(unable) is { LacksTablespace: true } ? "a tablespace" : "room on the disk";
             return $"{name} waits for {lacking} of {unable}, which has the newest rows";

@@ -76,7 +76,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
     /// <summary>The primary is to hand over to the node.</summary>
     public void MoveTo(NodeId node) =>
-        State = State with { Move = new Switchover(Next(), node, _nodes[node].Memory.Stored.Name) };
+        State = State with { Move = new Switchover(Next(), node, _nodes[node].StateFile.Stored.Name) };
 
     public LogIndex BeginTakeover()
     {
@@ -95,7 +95,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     public void PromoteTo(NodeId node, WalEnd from, SyncList list, bool isLoss = false)
     {
         var at = Next();
-        var copy = _nodes[node].Memory.Stored.Name;
+        var copy = _nodes[node].StateFile.Stored.Name;
         var promotion = new Promotion(at, node, copy, from);
         State = State with
         {
@@ -116,7 +116,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         foreach (var each in _nodes.Values)
         {
             DatabaseSettings.Remove(each.Database.Files);
-            each.Memory.BeginAnew();
+            each.StateFile.BeginAnew();
         }
         State = new("shop");
         PromoteTo(node, new WalEnd(timeline, long.MaxValue), SyncList.Nobody);
@@ -173,7 +173,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public TestDatabase Database => database;
 
-        public ReplicaStateFile Memory { get; } = new(database.Beside("copy"), name);
+        public ReplicaStateFile StateFile { get; } = new(database.Beside("copy"), name);
 
         public ReplicaReport? Report { get; private set; }
 
@@ -195,7 +195,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         public string ArchiveProblem => _driver?.Problems.TextFor(ProblemEffects.BackupsAtRisk) ?? "";
 
         /// <summary>As <c>drcm postgres restart</c> does.</summary>
-        public void EndServer() => _driver!.EndServer();
+        public void StopForRestart() => _driver!.StopForRestart();
 
         public void Start(DatabaseTrio trio, CancellationToken cancellationToken)
         {
@@ -203,7 +203,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
                 new ReplicaContext(
                     "shop",
                     database.Files,
-                    Memory,
+                    StateFile,
                     n => trio[n].Database.Address,
                     TimeSpan.FromSeconds(3),
                     TestContext.Current.SendDiagnosticMessage

@@ -24,7 +24,7 @@ public sealed class HungReceiverTests
     public async Task Report_DaemonOfThePrimaryRestarts_NamesTheStandbyUntilItConfirms(bool isDisconnected)
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var (receiver, copy) = (await HangAsync(trio), trio[B].Memory.Stored.Name);
+        var (receiver, copy) = (await HangAsync(trio), trio[B].StateFile.Stored.Name);
         if (isDisconnected)
         {
             var sender = $"from pg_stat_replication where application_name = '{copy}'";
@@ -61,7 +61,7 @@ public sealed class HungReceiverTests
     {
         var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
         _ = Posix.Kill(receiver, Freeze);
-        trio.ChangeList(SyncList.Of([trio[C].Memory.Stored.Name], 1));
+        trio.ChangeList(SyncList.Of([trio[C].StateFile.Stored.Name], 1));
         var before = await trio.UntilAsync(A, r => r.Entry == trio.State.ListAt && r.IsInForce);
         await trio[A].Database.AskAsync("create table t as select 1 as i");
         await trio.UntilAsync(A, r => r.End.Position > before.End.Position);

@@ -203,7 +203,7 @@ public sealed class LocalReplicaTests
     private static DatabaseState Begun(ReplicaContext context) =>
         new("shop")
         {
-            Promotions = [new(new LogIndex(1), Self, context.Memory.Stored.Name, new WalEnd(1, long.MaxValue))],
+            Promotions = [new(new LogIndex(1), Self, context.StateFile.Stored.Name, new WalEnd(1, long.MaxValue))],
             ListAt = new LogIndex(1),
         };
 

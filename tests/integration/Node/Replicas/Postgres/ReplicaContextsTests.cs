@@ -40,9 +40,9 @@ public sealed class ReplicaContextsTests
         await using var database = await TestDatabase.MakeAsync();
         using var directory = new TemporaryDirectory();
 
-        var name = (await FindAsync(database, directory, 1)).Memory.Stored.Name;
+        var name = (await FindAsync(database, directory, 1)).StateFile.Stored.Name;
 
-        Assert.Equal(name, (await FindAsync(database, directory, 1)).Memory.Stored.Name);
+        Assert.Equal(name, (await FindAsync(database, directory, 1)).StateFile.Stored.Name);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class ReplicaContextsTests
         await using var database = await TestDatabase.MakeAsync();
         using var directory = new TemporaryDirectory();
         var context = await FindAsync(database, directory, 1);
-        context.Memory.Know(context.Memory.Stored.Name, new WalEnd(1, 5));
+        context.StateFile.StoreWalEnd(context.StateFile.Stored.Name, new WalEnd(1, 5));
         Directory.Delete(database.Files.Data, recursive: true);
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1));
@@ -82,7 +82,7 @@ public sealed class ReplicaContextsTests
         await using var database = await TestDatabase.MakeAsync();
         using var directory = new TemporaryDirectory();
         var context = await FindAsync(database, directory, 1);
-        context.Memory.Know(context.Memory.Stored.Name, new WalEnd(1, 5));
+        context.StateFile.StoreWalEnd(context.StateFile.Stored.Name, new WalEnd(1, 5));
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1, "99/main"));
 

@@ -218,7 +218,7 @@ public sealed class ReturnTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         var memory = MemoryOf(primary);
         var name = memory.Stored.Name;
-        memory.Know(name, new WalEnd(2, long.MaxValue));
+        memory.StoreWalEnd(name, new WalEnd(2, long.MaxValue));
         await using var driver = new PostgresDriver(SiteOf(primary, primary, memory));
 
         driver.Take(new DetachReplica(Second));

@@ -75,7 +75,7 @@ public sealed class RewoundCopyTests
     public async Task Start_PrimaryHasRemovedTheWalOfTheFork_CopiesAllData()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var name = trio[Former].Memory.Stored.Name;
+        var name = trio[Former].StateFile.Stored.Name;
         await DivergeAsync(trio, hasSlots: false);
         foreach (var statement in (string[])["alter system set wal_keep_size = 0", "select pg_reload_conf()"])
             await trio[Primary].Database.AskAsync(statement);

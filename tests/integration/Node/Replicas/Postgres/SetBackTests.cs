@@ -24,12 +24,12 @@ public sealed class SetBackTests
     public async Task Takeover_PrimaryWasSetBackToAfterItsCheckpoint_IsAnotherCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var (primary, name) = (trio[A].Database, trio[A].Memory.Stored.Name);
+        var (primary, name) = (trio[A].Database, trio[A].StateFile.Stored.Name);
         await SnapshotAsync(primary);
         var end = WalText.Position(await primary.AskAsync("select pg_current_wal_insert_lsn()"));
         await Wait.UntilAsync(
             "the spool has a row that the snapshot lacks",
-            async _ => await primary.AskAsync(Insert) is null && trio[A].Memory.Stored.Known.Position > end,
+            async _ => await primary.AskAsync(Insert) is null && trio[A].StateFile.Stored.Known.Position > end,
             Test
         );
         await trio.CutAsync(A);
@@ -76,7 +76,7 @@ public sealed class SetBackTests
     {
         const int recordBytes = 16 << 20;
         await using var trio = await DatabaseTrio.StartAsync();
-        var (name, began) = (trio[A].Memory.Stored.Name, trio[A].Report!.End.Position);
+        var (name, began) = (trio[A].StateFile.Stored.Name, trio[A].Report!.End.Position);
         var writing = trio[A]
             .Database.AskAsync(
                 $"select pg_logical_emit_message(true, 'test', repeat('x', {recordBytes})) from generate_series(1, 12)"
@@ -91,7 +91,7 @@ public sealed class SetBackTests
 
         foreach (var node in (NodeId[])[B, C])
             await UntilFollowingAsync(trio, node);
-        Assert.Equal(name, trio[A].Memory.Stored.Name);
+        Assert.Equal(name, trio[A].StateFile.Stored.Name);
         Assert.All(DatabaseTrio.Names, node => Assert.Empty(trio[node].SetAside));
     }
 

@@ -83,7 +83,7 @@ public sealed class SickStandbyTests
         var node = trio[Sick];
 
         for (var i = 0; i < ReplicaCrashes.CountMin; i++)
-            await RestartedAsync(_ => node.EndServer());
+            await RestartedAsync(_ => node.StopForRestart());
         Assert.Null(node.Faults);
 
         await Wait.UntilAsync(
@@ -231,9 +231,9 @@ public sealed class SickStandbyTests
         trio.Boot(Sick);
         await trio.UntilAsync(Sick, _ =>
             trio[Sick]
-                .Problem.EndsWith($"then remove {trio[Sick].Memory.Path} for a new copy", StringComparison.Ordinal)
+                .Problem.EndsWith($"then remove {trio[Sick].StateFile.Path} for a new copy", StringComparison.Ordinal)
         );
-        File.Delete(trio[Sick].Memory.Path);
+        File.Delete(trio[Sick].StateFile.Path);
 
         await trio.UntilAsync(Sick, r => r.Receipt == StreamState.Streaming);
     }

@@ -72,9 +72,9 @@ public sealed class WorkByHandTests
 
         trio.Boot(C);
         await trio.UntilAsync(C, _ =>
-            trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal)
+            trio[C].Problem.EndsWith($"remove {trio[C].StateFile.Path} for a new copy", StringComparison.Ordinal)
         );
-        File.Delete(trio[C].Memory.Path);
+        File.Delete(trio[C].StateFile.Path);
 
         await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming);
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
@@ -104,9 +104,9 @@ public sealed class WorkByHandTests
 
         trio.Boot(C);
         await trio.UntilAsync(C, _ =>
-            trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal)
+            trio[C].Problem.EndsWith($"remove {trio[C].StateFile.Path} for a new copy", StringComparison.Ordinal)
         );
-        File.Delete(trio[C].Memory.Path);
+        File.Delete(trio[C].StateFile.Path);
 
         // The copy has the settings of the primary, whose socket is in use on this machine.
         await Wait.UntilAsync(() => File.Exists(trio[C].Database.Files.OwnSettings), Test);
@@ -136,7 +136,7 @@ public sealed class WorkByHandTests
         await trio[C].Database.StartPlainAsync();
         await trio[C].Database.AskAsync("create table t as select 2 as i");
         await trio[A].Database.AskAsync("create table t as select 1 as i");
-        var name = trio[C].Memory.Stored.Name;
+        var name = trio[C].StateFile.Stored.Name;
 
         trio.Boot(C);
 
@@ -174,7 +174,7 @@ public sealed class WorkByHandTests
     public async Task Takeover_BackupWasRestoredOnThePrimary_IsAnotherCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        var name = trio[A].Memory.Stored.Name;
+        var name = trio[A].StateFile.Stored.Name;
         await trio.CutAsync(A);
         await File.WriteAllTextAsync(trio[A].Database.Files.BackupLabel, "LABEL: nightly\n", Test);
 
@@ -264,7 +264,7 @@ public sealed class WorkByHandTests
             thaw = 18;
         await using var trio = await DatabaseTrio.StartAsync();
         var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
-        var copy = trio[B].Memory.Stored.Name;
+        var copy = trio[B].StateFile.Stored.Name;
         _ = Posix.Kill(receiver, freeze);
         await trio[A].Database.AskAsync("create table t as select 1 as i");
 

@@ -167,7 +167,7 @@ public sealed class SiteFilesTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
         var context = SiteOf(own, primary);
-        context.Memory.Know(context.Memory.Stored.Name, new WalEnd(2, 5));
+        context.StateFile.StoreWalEnd(context.StateFile.Stored.Name, new WalEnd(2, 5));
         await using var driver = new PostgresDriver(context);
 
         driver.Take(FollowOrder());

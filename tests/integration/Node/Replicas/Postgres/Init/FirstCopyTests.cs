@@ -119,7 +119,7 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await File.AppendAllTextAsync(AutomaticSettings(second), "primary_conninfo = 'host=127.0.0.1 port=1'\n", Test);
         await File.AppendAllTextAsync(second.Files.Settings, "primary_slot_name = 'of_the_manager'\n", Test);
         await second.StartPlainAsync();
-        var name = SiteOf(Second).Memory.Stored.Name;
+        var name = SiteOf(Second).StateFile.Stored.Name;
         await PromoteAsync();
 
         var report = await FollowAsync();

@@ -41,7 +41,7 @@ public sealed class OtherDatabaseTests
             var report = await driver.UntilAsync(_ => driver.HasOtherDatabase && driver.Problem() is not null);
             Assert.Contains("run drcm postgres reinit shop n2", driver.Problem(), StringComparison.Ordinal);
             Assert.Equal((ReplicaRole.Down, false), (report.Role, report.IsSilent));
-            driver.Take(new StopReplica(LogIndex.None));
+            driver.Take(new StopManaging(LogIndex.None));
             await driver.UntilAsync(_ => driver.HasStopped);
         }
 

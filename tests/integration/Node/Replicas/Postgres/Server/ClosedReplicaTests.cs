@@ -29,7 +29,7 @@ public sealed class ClosedReplicaTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
         await using var batch = await BeginBatchAsync(trio);
-        string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].Memory.Stored.Name)];
+        string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].StateFile.Stored.Name)];
         foreach (var node in DatabaseTrio.Names)
             await trio.CutAsync(node);
 
@@ -46,7 +46,7 @@ public sealed class ClosedReplicaTests
             await trio.UntilAsync(node, r => r is { Receipt: StreamState.Streaming, Replayed: > 0 });
         foreach (var node in DatabaseTrio.Names)
             await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
-        Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Stored.Name));
+        Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].StateFile.Stored.Name));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class ClosedReplicaTests
         var locked = (await rewrite.OneAsync("select pg_switch_wal()", Test))!;
         const string Replayed = "select count(*) from pg_stat_get_wal_senders() where replay_lsn >= $1::pg_lsn";
         await Wait.UntilAsync("both have it", async t => await rewrite.OneAsync(Replayed, t, locked) == "2", Test);
-        var name = trio[C].Memory.Stored.Name;
+        var name = trio[C].StateFile.Stored.Name;
 
         await trio.CutAsync(A);
         trio.BeginTakeover();
@@ -93,7 +93,7 @@ public sealed class ClosedReplicaTests
         await trio[B].Database.AskAsync("insert into t values (2)");
         await trio.UntilAsync(C, r => r is { Receipt: StreamState.Streaming, Replayed: > 0 });
         await trio[C].Database.UntilAsync("select count(*) from t", "2");
-        Assert.Equal(name, trio[C].Memory.Stored.Name);
+        Assert.Equal(name, trio[C].StateFile.Stored.Name);
     }
 
     /// <summary>Sessions need this catalog only for some queries, so none waits yet.</summary>

@@ -69,7 +69,7 @@ public sealed class ServerEnvironmentTests
                 $"pg_ctl_options (-c, --timeout) in {database.Beside("pg_ctl.conf")} has no effect from then on, "
                     + "because drcm starts PostgreSQL",
             ],
-            new ServerEnvironment(files).Ending(database.Server.Running!)
+            new ServerEnvironment(files).WarningsOfLostSettings(database.Server.Running!)
         );
     }
 
