@@ -15,7 +15,7 @@ internal static class DatabaseRisks
         if (target is { } node && primaries.RefusingReplicas(unit, node) is { } alone)
             return new MoveRisks(null, []) { Impossible = WithoutReplicas(state, alone, node) };
         var moving = primaries.ToMove(unit, target).ToArray();
-        ImmutableArray<string> changes = [.. OtherSettings(state, moving, target), .. LostSlotsClause(primaries, moving)];
+        ImmutableArray<string> changes = [.. OtherSettings(state, moving, target), .. SlotsLeft(primaries, moving)];
         if (primaries.WithArchiveBehind(unit, target) is not { } behind)
             return new MoveRisks(null, changes);
         var gap =
@@ -49,7 +49,7 @@ internal static class DatabaseRisks
         where known is not null
         select UnfitNode.ProblemOf($"{target}", what, known.Why);
 
-    private static IEnumerable<string> LostSlotsClause(Primaries primaries, DatabaseState[] moving) =>
+    private static IEnumerable<string> SlotsLeft(Primaries primaries, DatabaseState[] moving) =>
         from database in moving
         let slots = primaries.ReportOf(database.Last.Node, database.Name)?.UserSlots
         where !string.IsNullOrEmpty(slots)
