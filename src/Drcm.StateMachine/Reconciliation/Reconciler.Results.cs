@@ -139,7 +139,7 @@ public partial class Reconciler
     private void BeStopped(LocalResource resource, LogIndex token, string how, IReconcilerEffects effects)
     {
         var loss = resource.StoppedFor;
-        if (loss is not null && !resource.IsToRestart && RecordsOf(resource.Id).Count == 0)
+        if (loss is not null && !resource.IsToRestart && !RecordsOf(resource.Id).Exists(r => r.Token == token))
             _releasedEarly[resource.Id] = (token, loss);
         if (loss is not null)
             how = how.Length > 0 ? $"{loss.Why}; {how}" : loss.Why;

@@ -37,16 +37,22 @@ public partial class Reconciler
         {
             if (records[i].Slot != slot.Id)
                 continue;
-            return records[i].Token == slot.Token ? records[i] : records[i] = new SlotRecord(slot.Id, slot.Token);
+            return records[i].Token == slot.Token ? records[i] : records[i] = NewRecord(slot);
         }
+        records.Add(NewRecord(slot));
+        return records[^1];
+    }
+
+    private SlotRecord NewRecord(SlotState slot)
+    {
         var record = new SlotRecord(slot.Id, slot.Token);
-        if (_releasedEarly.Remove(slot.Id.Resource, out var released) && released.Token == slot.Token)
-            (record.IsFinished, record.LeaseEndedAt, record.Detail) = (
-                true,
-                released.Loss.At,
-                Words.Clip(released.Loss.Why)
-            );
-        records.Add(record);
+        // A daemon that reads its log again passes older tokens first.
+        if (_releasedEarly.TryGetValue(slot.Id.Resource, out var released) && released.Token == slot.Token)
+        {
+            record.IsFinished = true;
+            record.LeaseEndedAt = released.Loss.At;
+            record.Detail = Words.Clip(released.Loss.Why);
+        }
         return record;
     }
 

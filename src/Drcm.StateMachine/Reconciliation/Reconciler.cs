@@ -31,8 +31,8 @@ public partial class Reconciler
     private readonly Dictionary<ResourceId, List<SlotRecord>> _records = [];
     private readonly Dictionary<ResourceId, RunEntry> _adopted;
 
-    /// <summary>What this daemon has released for lack of a lease before the log knew of its start. It reports these
-    /// stops afterwards, so that their outages are recorded.</summary>
+    /// <summary>What this daemon has released for lack of a lease before it had read their assignments. It reports
+    /// these stops afterwards, so that their outages are recorded, and a maintenance gives the slots back.</summary>
     private readonly Dictionary<ResourceId, (LogIndex Token, LeaseLoss Loss)> _releasedEarly = [];
 
     /// <summary>Actions that this step requests.</summary>

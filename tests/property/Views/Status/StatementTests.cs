@@ -67,17 +67,24 @@ public sealed class StatementTests
             }.StoryOf((ulong)seed)
         );
 
-    [Fact]
-    public void Run_MostDaemonsAreDeadAndTheirHostsStayOn_RecordsTheOutage()
+    /// <summary>The new daemon releases first, and then reads a log in which its slots had earlier tokens.</summary>
+    [Theory]
+    [InlineData("wait")]
+    [InlineData("maintenance")]
+    public void Run_MostDaemonsAreDeadAndTheirHostsStayOn_RecordsTheOutage(string before)
     {
         NodeId[] nodes = [new("n1"), new("n2")];
         FaultStep[] steps =
         [
+            new(TimeSpan.Zero, "standby", nodes[0], [], 1),
+            new(TimeSpan.FromSeconds(3), "activate", nodes[0], [], 1),
+            new(TimeSpan.FromSeconds(5), before, nodes[0], [], 1),
+            new(TimeSpan.FromSeconds(2), "lag", nodes[0], [], 9300),
             .. nodes.Select(node => new FaultStep(TimeSpan.Zero, "kill-daemon", node, [], 9000)),
             new(TimeSpan.Zero, "check-outages", nodes[0], [], 19_000),
         ];
 
-        var world = Holds(new ClusterOptions { Nodes = 3 }.StoryOf(1) with { Steps = steps });
+        var world = Holds(new ClusterOptions { Nodes = 3 }.StoryOf(1) with { Steps = steps, Snapshots = 0 });
 
         Assert.Contains("outage", world.Statements!.Counts.Keys);
     }
