@@ -122,7 +122,11 @@ public sealed class ChaosRun : IAsyncDisposable
                 continue;
             var member = _cluster.Daemons.First(daemon => daemon.Host.Number != _file.Away);
             await statements.CompareOutagesAsync(member, since, cancellationToken);
-            _problems.AddRange(statements.Untruths.Distinct().Select(untruth => $"{untruth}: {step}"));
+            foreach (var untruth in statements.Untruths.Distinct())
+            {
+                Tell(untruth);
+                _problems.Add($"{untruth}: {step}");
+            }
         }
         await watch.CancelAsync();
         await Task.WhenAny(watching);

@@ -24,7 +24,7 @@ internal sealed class FloatingAddresses : IDisposable
     private const string Loopback = "lo";
 
     /// <summary>Least time until a gate counts as stuck. With a fast timing, a normal write may outlast D.</summary>
-    private static readonly TimeSpan GateStallMin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan GateStallMin = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
     private readonly NodeId _self;
@@ -246,7 +246,8 @@ internal sealed class FloatingAddresses : IDisposable
         TimeSpan? until = _leaseEnd is { } end ? ReleaseSchedule.Deadline(end, _stopBudget) : null;
         if (_gate.Order(new GateOrder(_gated, _open, until)) is not { } stalled)
             return;
-        var isStuck = stalled >= _deadAfter && stalled >= GateStallMin;
+        // The last renewal keeps the gate open for up to D, and it has to be closed for D after that.
+        var isStuck = stalled >= 2 * _deadAfter && stalled >= GateStallMin;
         if (isStuck != _isGateStuck)
             GateChanged?.Invoke(_isGateStuck = isStuck);
     }
