@@ -112,7 +112,12 @@ internal sealed class OrderRunner
         if (order is Follow)
             await _followOrders.RefuseWithoutTablespaceAsync(cancellationToken);
         // The order is repeated for a server that has ended.
-        if (await _lostFiles.StopServerIfNeededAsync(mayLackSocket: order is not (Follow or DetachReplica), cancellationToken))
+        if (
+            await _lostFiles.StopServerIfNeededAsync(
+                mayLackSocket: order is not (Follow or DetachReplica),
+                cancellationToken
+            )
+        )
             return;
         var gone = await _lostFiles.FindAsync(_own.Running, cancellationToken);
         var session = await _local.GetAsync(cancellationToken);

@@ -47,7 +47,9 @@ internal sealed class AcceptLossHandler
         }
         catch (PeerUnreachableException e)
         {
-            line = DiskLoss.IsMarked(before, disk, new NodeId(node)) ? OutdatedMark.ManualLiftAdvice(disk, node, e.Message) : "";
+            line = DiskLoss.IsMarked(before, disk, new NodeId(node))
+                ? OutdatedMark.ManualLiftAdvice(disk, node, e.Message)
+                : "";
         }
         return line.Length == 0 ? answer : answer with { Lines = answer.Lines.Add(line) };
     }

@@ -85,7 +85,9 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
                 return why;
             if (!IsGivenUp(order))
                 _origin.CheckAhead(order);
-            step = RejoinRule.Decide(order, ReadFacts(order) with { HasAskedPrimary = true, IsComparedWithPrimary = true }).Step;
+            step = RejoinRule
+                .Decide(order, ReadFacts(order) with { HasAskedPrimary = true, IsComparedWithPrimary = true })
+                .Step;
         }
         return step switch
         {

@@ -57,7 +57,8 @@ internal sealed record ReplicaContext(
             }
         );
 
-    public SettingsFile Settings => LazyInitializer.EnsureInitialized(ref field, () => new($"{StateFile.Path}@settings"));
+    public SettingsFile Settings =>
+        LazyInitializer.EnsureInitialized(ref field, () => new($"{StateFile.Path}@settings"));
 
     public UnusedCluster Unused { get; } = new();
 

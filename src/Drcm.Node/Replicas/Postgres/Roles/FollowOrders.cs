@@ -116,7 +116,10 @@ internal sealed class FollowOrders(
                 );
         }
         catch (Exception e)
-            when (e is DatabaseException or IOException && !maintenance.IsOn && own.Server.Running is not { IsReady: true })
+            when (e is DatabaseException or IOException
+                && !maintenance.IsOn
+                && own.Server.Running is not { IsReady: true }
+            )
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
                 throw new DatabaseException($"{e.Message}; correct {context.Files.Access}", e);

@@ -13,7 +13,12 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// time to check that the promotions in the cluster log explain the timeline of the data, and that no WAL was lost. A
 /// closed replica accepts no session until it gets more WAL. <c>SyncList.Closed</c> is unrelated: it names a
 /// synchronous replica that does not exist, so a server that is promoted by hand acknowledges no commit.</remarks>
-internal sealed class OwnServer(ReplicaContext context, LocalSession local, MaintenanceHold maintenance, WalArchive archive)
+internal sealed class OwnServer(
+    ReplicaContext context,
+    LocalSession local,
+    MaintenanceHold maintenance,
+    WalArchive archive
+)
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
 

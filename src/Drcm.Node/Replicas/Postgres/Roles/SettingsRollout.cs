@@ -133,6 +133,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
         string[] names = [.. pending.Select(row => row[0]!)];
         if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == file.Accepted.Digest)
         {
+            // The server works with these lines, so they become the fallbacks for a later start that fails.
             var kept = file.Kept;
             file.Kept = kept with
             {

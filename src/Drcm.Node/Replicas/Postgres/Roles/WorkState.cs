@@ -73,6 +73,7 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// otherwise never learn that the server has ended.</summary>
     public Task PortClosed { get; set; } = Task.CompletedTask;
 
+    /// <summary>A failed promotion that stays a warning for a while, even after the replica works again.</summary>
     public PromotionFailure RecentPromotionFailure { get; } = new(time);
 
     /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
@@ -110,8 +111,8 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// <summary>Forgets what has hindered the order, except for <see cref="FailedPromotion"/>.</summary>
     public void KeepOnlyFailedPromotion() => _orderProblems = PromotionProblems();
 
-    /// <summary>Takes the result of the periodic check. Its problems hinder only the present order, but need repair
-    /// until a check no longer finds them.</summary>
+    /// <summary>Takes the result of the periodic check. Each problem is listed twice: for the present order, which
+    /// a new order clears, and as needing repair, which only a later check clears.</summary>
     public void SetCheckResult(ReplicaProblem[] found)
     {
         _checkProblems =

@@ -30,7 +30,9 @@ internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold mainte
             ? (paused == "t", delayed == "t")
             : (false, false);
         var isLeft = maintenance.IsOn && (isPaused || isDelayed);
-        LeftForMaintenance = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : null;
+        LeftForMaintenance = isLeft
+            ? $"its replay is {(isPaused ? "paused" : "delayed")} until " + "the maintenance ends"
+            : null;
         if (isLeft)
             return;
         if (isPaused)

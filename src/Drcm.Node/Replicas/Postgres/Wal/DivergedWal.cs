@@ -29,6 +29,7 @@ internal sealed class DivergedWal(ReplicaContext context)
             return;
         var folder = KeptData.FolderFor(context, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
         var why = $"it is WAL that the primary lacks, and {evidence}";
+        // Schedules the folder's deletion before it exists. The second call records its size.
         context.Safety.Retire(context.Subject, folder, why);
         // An earlier attempt has left some.
         var bytes = segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length);

@@ -96,7 +96,8 @@ public sealed record DatabaseView
         IsUp(replica) && !Parting.Contains(replica.Node) && !Remote.Contains(replica.Node);
 
     /// <summary>Whether the replica is fit to become the primary now, if it has all commits.</summary>
-    public bool IsFitForPrimary(ReportedReplica replica) => IsUp(replica) && !replica.Report.IsUnable && !replica.IsSetBack;
+    public bool IsFitForPrimary(ReportedReplica replica) =>
+        IsUp(replica) && !replica.Report.IsUnable && !replica.IsSetBack;
 
     /// <summary>Whether the replica is not promoted because it is remote (rule 5). The last primary and its successors
     /// are exempt, because they may be the only ones with all commits. A remote replica is a successor if it was

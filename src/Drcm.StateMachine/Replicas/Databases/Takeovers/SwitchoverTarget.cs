@@ -47,7 +47,10 @@ internal static class SwitchoverTarget
                 && !answers.Any(a => a.Node == c.Node)
             ),
         ];
-        return Succession.CoversAllCommits(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(unanswered))
+        return Succession.CoversAllCommits(
+            database,
+            answers.Where(a => a.Report.End <= target.Report.End).Concat(unanswered)
+        )
             ? [.. unanswered.Select(c => c.Node)]
             : [];
     }

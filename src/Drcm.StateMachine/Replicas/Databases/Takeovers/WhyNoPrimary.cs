@@ -15,7 +15,8 @@ internal static class WhyNoPrimary
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
         var (why, last) = (Of(database, view), database.Last.Node);
-        return why is null || listed.Contains(last) || Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp))
+        return
+            why is null || listed.Contains(last) || Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp))
             ? why
             : $"cm.cfg no longer lists {last} for {database.FullName}, "
                 + $"so list it again or use drcm config rollback; {why}";
