@@ -16,7 +16,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
 {
     private const string PrimaryHistoryQuery = """
         select system_identifier, (select encode(pg_read_binary_file('pg_wal/' || max(f)), 'escape')
-          from pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{8}[.]history$'), pg_is_in_recovery()
+          from pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{8}[.]history$'), pg_is_in_recovery(),
+          case when not pg_is_in_recovery() then (pg_current_wal_insert_lsn() - '0/0')::bigint end
         from pg_control_system()
         """;
 
@@ -162,6 +163,15 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
                 MarkStray("has newer rows than the data with which the database began");
             else if (!await SharedWal.HasAsync(session, context.Files, end, cancellationToken))
                 MarkStray("may have rows that the data with which the database began lack");
+        }
+        else if (own.Length == other.Length && long.TryParse(facts[3], out var written) && end.Position > written)
+        {
+            // A server that drcm has not promoted may run on a restored backup. Then this copy has the commits.
+            var reports = await context.ReplicaReports().WaitAsync(cancellationToken);
+            if (maintenance.IsOn || !reports.Any(r => r.Role == ReplicaRole.Primary && r.Used == order.Entry))
+                throw new DatabaseException($"the server at {primary.Host} has less WAL than this copy");
+            // Somebody has run it as a primary and put standby.signal back. It would confirm commits that it lacks.
+            MarkStray($"has WAL on timeline {end.Timeline} that the primary has not written");
         }
         IsComparedWithPrimary = true;
     }

@@ -96,6 +96,27 @@ public sealed class WorkByHandTests
     }
 
     [Fact]
+    public async Task Follow_CopyHasRunByHandAndIsAReplicaAgain_IsReplacedAndKept()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var database = trio[C].Database;
+        await trio[C].StopAsync();
+        await database.Server.StopAsync(Test);
+        File.Delete(database.Files.StandbySignal);
+        await database.StartPlainAsync();
+        await database.AskAsync("create table own as select generate_series(1, 50000) as i");
+        await database.Server.StopAsync(Test);
+        await database.Server.StartAsync(Test);
+        await database.Server.StopAsync(Test);
+
+        trio.Boot(C);
+
+        await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming);
+        Assert.Null(await database.AskAsync("select to_regclass('own')::text"));
+        Assert.Single(database.Siblings(KeptData.Replaced));
+    }
+
+    [Fact]
     public async Task Follow_DataDirectoryIsRemoved_AdviceLeadsToANewCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();
