@@ -108,6 +108,7 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
             IsReplicaOfPrimary = data.WasStandby,
             IsGivenUp = IsGivenUp(order),
             HasRunByHand = data.Memory.HasRunByHand,
+            IsStray = data.Memory.IsStray,
             End = _hasEndedReceiver ? data.Server.End : null,
         };
 

@@ -161,19 +161,32 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
                 throw new DatabaseException("it is not promoted yet");
             if (fork < end)
                 MarkStray("has newer rows than the data with which the database began");
-            else if (!await SharedWal.HasAsync(session, context.Files, end, cancellationToken))
+            else if (await SharedWal.IsSameAsync(session, context.Files, end, cancellationToken) != true)
                 MarkStray("may have rows that the data with which the database began lack");
         }
-        else if (own.Length == other.Length && long.TryParse(facts[3], out var written) && end.Position > written)
+        else if (
+            !context.StateFile.Stored.IsStray
+            && long.TryParse(facts[3], out var written)
+            && await HasOwnWalAsync(written)
+        )
         {
             // A server that drcm has not promoted may run on a restored backup. Then this copy has the commits.
             var reports = await context.ReplicaReports().WaitAsync(cancellationToken);
             if (maintenance.IsOn || !reports.Any(r => r.Role == ReplicaRole.Primary && r.Used == order.Entry))
-                throw new DatabaseException($"the server at {primary.Host} has less WAL than this copy");
+                throw new DatabaseException($"the server at {primary.Host} lacks WAL that this copy has");
             // Somebody has run it as a primary and put standby.signal back. It would confirm commits that it lacks.
             MarkStray($"has WAL on timeline {end.Timeline} that the primary has not written");
         }
         IsComparedWithPrimary = true;
+
+        async Task<bool> HasOwnWalAsync(long written)
+        {
+            if (own.Length == other.Length && end.Position > written)
+                return true;
+            // WAL beyond the fork was never acknowledged, and is rewound.
+            var shared = own.Length < other.Length && other[own.Length] < end ? other[own.Length] : end;
+            return await SharedWal.IsSameAsync(session, context.Files, shared, cancellationToken) == false;
+        }
     }
 
     /// <summary>The copy is still on the timeline that the data had before <c>drcm postgres init</c>.</summary>

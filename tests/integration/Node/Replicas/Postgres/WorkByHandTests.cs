@@ -95,8 +95,10 @@ public sealed class WorkByHandTests
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
     }
 
-    [Fact]
-    public async Task Follow_CopyHasRunByHandAndIsAReplicaAgain_IsReplacedAndKept()
+    [Theory]
+    [InlineData(50_000, 1)]
+    [InlineData(1, 50_000)]
+    public async Task Follow_CopyHasRunByHandAndIsAReplicaAgain_IsReplacedAndKept(int ownRows, int rowsOfPrimary)
     {
         await using var trio = await DatabaseTrio.StartAsync();
         var database = trio[C].Database;
@@ -104,7 +106,8 @@ public sealed class WorkByHandTests
         await database.Server.StopAsync(Test);
         File.Delete(database.Files.StandbySignal);
         await database.StartPlainAsync();
-        await database.AskAsync("create table own as select generate_series(1, 50000) as i");
+        await database.AskAsync($"create table own as select generate_series(1, {ownRows}) as i");
+        await trio[A].Database.AskAsync($"create table later as select generate_series(1, {rowsOfPrimary}) as i");
         await database.Server.StopAsync(Test);
         await database.Server.StartAsync(Test);
         await database.Server.StopAsync(Test);
