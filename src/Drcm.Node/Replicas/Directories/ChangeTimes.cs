@@ -17,9 +17,9 @@ internal static unsafe class ChangeTimes
 
     /// <summary>Whether nothing in the tree has changed after a time. False also if that cannot be shown in time.
     /// </summary>
-    public static bool IsQuietSince(string directory, long ticks)
+    public static bool IsQuietSince(string directory, long ticks, TimeSpan? timeout = null)
     {
-        var end = MonotonicClock.Now + WalkTimeout;
+        var end = MonotonicClock.Now + (timeout ?? WalkTimeout);
         Stack<byte[]> paths = new([Encoding.UTF8.GetBytes(FileFacts.RealPath(directory) + '\0')]);
         while (paths.TryPop(out var path))
         {

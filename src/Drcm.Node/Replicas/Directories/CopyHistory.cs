@@ -58,8 +58,11 @@ internal sealed class CopyHistory(string spoolDir)
         lock (_lock)
         {
             var before = Of(name);
-            if (before.Writing(token) is var after && after != before)
-                Store(name, after);
+            var after = before.Writing(token);
+            if (after == before)
+                return;
+            Records.NoteChanged(name);
+            Store(name, after);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
@@ -30,6 +31,9 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
     private const int DirectoriesMax = 10_000;
 
     private const int NameBytes = 8;
+
+    /// <summary>How long a failover waits for the files to be checked. A larger tree counts as changed.</summary>
+    private static readonly TimeSpan TakeoverWalkTimeout = TimeSpan.FromSeconds(0.5);
 
     private readonly Lock _lock = new();
 
@@ -102,6 +106,20 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         // After a repair of the file system, all that is left may be in lost+found.
         static bool HasNoFiles(string directory) =>
             Directory.EnumerateFileSystemEntries(directory).All(entry => Path.GetFileName(entry) == "lost+found");
+    }
+
+    /// <summary>Records which directories of a new owner have changed since it received them. A file that was lost
+    /// meanwhile now exists only on other nodes, so the next push must not destroy it.</summary>
+    public void NoteChanged(CopyName name)
+    {
+        var end = MonotonicClock.Now + TakeoverWalkTimeout;
+        foreach (var (directory, known) in All(name))
+        {
+            if (known is not { Stage: CopyStage.Received or CopyStage.Receiving, AtLeast.IsEmpty: false })
+                continue;
+            if (!ChangeTimes.IsQuietSince(directory, known.QuietSince, end - MonotonicClock.Now))
+                Change(new CopyPlace(name, directory), record => record.Missing());
+        }
     }
 
     /// <summary>Records that the resource has stopped in order, before the last push.</summary>

@@ -66,7 +66,7 @@ internal sealed class Pusher(
             return new(PushOutcome.Refused, unfit);
         if (WhyNoTools(row) is { } missing)
             return new(PushOutcome.Refused, missing);
-        var lineage = copies.Of(place.Name);
+        var (lineage, mounts) = (copies.Of(place.Name), copies.Records.FactsOf(place).Mount);
         if (lineage.Newest != token)
             return new(PushOutcome.Refused, $"{self} has not noted yet that it owns {row.Follows} under token {token}");
         var question = new PeerQuestion(
@@ -98,7 +98,7 @@ internal sealed class Pusher(
         if (permission.WhyNot.Length > 0)
             return new(PushOutcome.Refused, permission.WhyNot);
         // The receiver may have taken seconds to answer.
-        if (DirectoryCheck.WhyNotSource(row) is { } emptied)
+        if ((DirectoryCheck.WhyNotSource(row) ?? MountChange(place, mounts)) is { } emptied)
             return new(PushOutcome.Refused, emptied);
         var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
         var transfer = new Transfer(row, to, permission, limit, (words, left) =>
@@ -107,6 +107,8 @@ internal sealed class Pusher(
         var ending = await transfer.RunAsync(options.IsDryRun);
         if (options.IsDryRun || ending.Outcome != PushOutcome.Complete)
             return ending;
+        if (MountChange(place, mounts) is { } changed)
+            return new(PushOutcome.Failed, changed);
         var done = question with { IsDone = true, IsDirectoryDone = true };
         var recorded = await receiver.AskAsync(to.Id, done, cancellationToken);
         if (recorded.WhyNot.Length > 0)
@@ -125,6 +127,13 @@ internal sealed class Pusher(
                 Detail = $"{ending.Detail}; any files that it replaced are in {aside} on {to.Id}",
             };
     }
+
+    /// <summary>The receiver's permission holds only for the file systems that were mounted when it was asked.
+    /// </summary>
+    private string? MountChange(CopyPlace place, string mounts) =>
+        copies.Records.FactsOf(place).Mount == mounts
+            ? null
+            : $"a file system in {place.Directory} was mounted or unmounted during the push; check its mounts";
 
     private async Task<ScriptResult> RsyncAsync(
         ReplicationDefinition row,

@@ -98,8 +98,8 @@ public sealed record CopyRecord
             }
             : this;
 
-    /// <summary>The record after the owner has found its directory missing or empty. Files that appear later may be
-    /// other ones.</summary>
+    /// <summary>The record after the owner has found that files may be missing. The copy then descends from no
+    /// earlier version.</summary>
     public CopyRecord Missing() => AtLeast.IsEmpty ? this : this with { AtLeast = [] };
 
     /// <summary>The owner's record after a complete push.</summary>

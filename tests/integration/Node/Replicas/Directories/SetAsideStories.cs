@@ -169,6 +169,22 @@ public sealed class SetAsideStories
     }
 
     [Fact]
+    public async Task Push_NewOwnerHasLostAFileBeforeItsStart_KeepsTheOtherCopy()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir {Www}; echo 1 >{Www}/index; echo only >{Www}/order",
+            $"mkdir {Www}"
+        );
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(1, "drcm resource stop front; drcm node standby node1");
+
+        await cluster.OnAsync(2, $"rm {Www}/order; drcm resource start front; {Push}");
+
+        Assert.Equal("order=only", await cluster.AsideAsync(1, Www));
+    }
+
+    [Fact]
     public async Task Push_DiskBelowTheDirectoryComesOrGoes_KeepsItsFiles()
     {
         await using var cluster = await SyncCluster.StartAsync(
