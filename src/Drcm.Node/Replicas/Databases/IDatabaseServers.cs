@@ -18,7 +18,7 @@ internal interface IDatabaseServers
         DatabaseDefinition row,
         Func<bool> hasBegun,
         bool isMaintained,
-        SwitchoverHooks moves,
+        SwitchoverHooks hooks,
         Action progressed,
         CancellationToken cancellationToken
     );

@@ -34,29 +34,29 @@ internal sealed class LocalReplica : IAsyncDisposable
     private readonly IDatabaseServers _servers;
     private readonly Action _onChanged;
     private readonly Action<int> _onNewServer;
-    private readonly IPrimaryWatch? _watch;
+    private readonly IPrimaryWatch? _primaryWatch;
     private readonly SemaphoreSlim _wakeUp = new(0);
-    private readonly CancellationTokenSource _end = new();
-    private readonly LastingProblem _problem;
+    private readonly CancellationTokenSource _stopLoop = new();
+    private readonly LastingProblem _orderProblem;
     private readonly LastingProblem _replicaProblem;
     private readonly LastingProblem _archiveProblem;
     private readonly LastingProblem _settingsProblem;
     private readonly LastingProblem _promotionProblem;
-    private readonly LastingProblem _clientsProblem;
-    private readonly Task _running;
+    private readonly LastingProblem _hookProblem;
+    private readonly Task _controlLoop;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
-    private volatile bool _isStopping;
+    private volatile bool _isBeingRemoved;
     private volatile bool _isStopWanted;
     private volatile bool _isLogReplaced;
-    private volatile TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _nextPoll = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IReplicaDriver? _driver;
 
-    private long _changedAt;
-    private int _server;
+    private long _reportChangedAt;
+    private int _serverPid;
 
-    /// <param name="tell">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
-    /// <param name="isRunning">Receives the process id of each newly seen server.</param>
+    /// <param name="onChanged">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
+    /// <param name="onNewServer">Receives the process id of each newly seen server.</param>
     /// <param name="former">Completes when the instance from before a major upgrade has ended. The loop waits for that,
     /// because both use the same files in the spool.</param>
     /// <param name="watch">Null: a primary runs on without a lease.</param>
@@ -66,22 +66,22 @@ internal sealed class LocalReplica : IAsyncDisposable
         DatabaseState? database,
         bool isMaintained,
         IDatabaseServers servers,
-        Action tell,
-        Action<int> isRunning,
-        SwitchoverHooks moves,
+        Action onChanged,
+        Action<int> onNewServer,
+        SwitchoverHooks hooks,
         Task? former = null,
         IPrimaryWatch? watch = null,
         TimeProvider? time = null
     )
     {
         Time = time ?? TimeProvider.System;
-        _changedAt = Time.GetTimestamp();
-        (_problem, _replicaProblem, _archiveProblem) = (new(Time), new(Time), new(Time));
-        (_settingsProblem, _promotionProblem, _clientsProblem) = (new(Time), new(Time), new(Time));
-        (Moves, _watch) = (moves, watch);
-        (_self, Row, _servers, _onChanged, _onNewServer) = (self, row, servers, tell, isRunning);
+        _reportChangedAt = Time.GetTimestamp();
+        (_orderProblem, _replicaProblem, _archiveProblem) = (new(Time), new(Time), new(Time));
+        (_settingsProblem, _promotionProblem, _hookProblem) = (new(Time), new(Time), new(Time));
+        (Hooks, _primaryWatch) = (hooks, watch);
+        (_self, Row, _servers, _onChanged, _onNewServer) = (self, row, servers, onChanged, onNewServer);
         (_database, _isMaintained) = (database, isMaintained);
-        _running = Task.Run(() => RunAsync(former ?? Task.CompletedTask));
+        _controlLoop = Task.Run(() => RunAsync(former ?? Task.CompletedTask));
     }
 
     public DatabaseDefinition Row { get; }
@@ -89,20 +89,20 @@ internal sealed class LocalReplica : IAsyncDisposable
     public TimeProvider Time { get; }
 
     /// <summary>The database's switchover hooks, which are disposed of with this object.</summary>
-    public SwitchoverHooks Moves { get; }
+    public SwitchoverHooks Hooks { get; }
 
     /// <summary>Completes when the control loop has ended; faults on a bug.</summary>
-    public Task Ended => _running;
+    public Task Ended => _controlLoop;
 
     /// <summary>The server's state at the last poll; null: there was no poll yet, or this node cannot find the
     /// database.</summary>
     public ReplicaReport? Report { get; private set; }
 
     /// <summary>Why the server does not do what the log orders, with the remedy; null: no problem has lasted.</summary>
-    public string? Problem => _problem.Text;
+    public string? Problem => _orderProblem.Text;
 
     /// <inheritdoc cref="LastingProblem.IsOld"/>
-    public bool IsProblemOld => _problem.IsOld;
+    public bool IsProblemOld => _orderProblem.IsOld;
 
     /// <summary>The problems that have lasted, as the leader receives them: at most one text per subject.</summary>
     public IEnumerable<UnfitReport> Unfit =>
@@ -113,7 +113,7 @@ internal sealed class LocalReplica : IAsyncDisposable
                     (DatabaseRemarks.Archive(Row.Id.Nickname), _archiveProblem.Text),
                     (DatabaseRemarks.Settings(Row.Id.Nickname), _settingsProblem.Text),
                     (DatabaseRemarks.Promotion(Row.Id.Nickname), _promotionProblem.Text),
-                    (DatabaseRemarks.Clients(Row.Id.Nickname), _clientsProblem.Text),
+                    (DatabaseRemarks.Clients(Row.Id.Nickname), _hookProblem.Text),
                 ]
         )
             .Where(u => u.Why is not null)
@@ -143,7 +143,8 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     /// <summary>Whether this primary has to stop now, because an operator has stopped its resource. So it stops after
     /// the resources that need it, and before those that it needs. The replicas receive its last WAL.</summary>
-    private bool StopsWithResource => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
+    private bool StopsWithResource =>
+        IsStopWanted && !IsResourceStarted && !_isMaintained && _database?.Last.Node == _self;
 
     /// <summary>Passes the database's newest state in the cluster log to the loop.</summary>
     /// <param name="database">Null: the database is not initialised, and its server is left as it is.</param>
@@ -157,6 +158,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// same index may mean another order.</summary>
     public void BeginAnew() => _isLogReplaced = true;
 
+    /// <summary>Wakes the control loop, so that it polls the server now.</summary>
     public void LookAgain()
     {
         if (_wakeUp.CurrentCount == 0)
@@ -164,10 +166,10 @@ internal sealed class LocalReplica : IAsyncDisposable
     }
 
     /// <summary>Completes after the next poll.</summary>
-    public Task NextPoll => _polled.Task;
+    public Task NextPoll => _nextPoll.Task;
 
     /// <summary>Whether the primary's resource (<see cref="PrimaryWork"/>) counts as started on this node.</summary>
-    public bool HasRole { get; set; } = true;
+    public bool IsResourceStarted { get; set; } = true;
 
     /// <summary>Waits until a primary that stops with its resource has exited. Returns at once for any other
     /// server.</summary>
@@ -185,7 +187,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         var driver = ActiveDriver();
         var former = driver.Server;
         driver.StopForRestart();
-        await UntilStreamingAsync(() => former != _server, cancellationToken);
+        await UntilStreamingAsync(() => former != _serverPid, cancellationToken);
         CheckSettings();
     }
 
@@ -242,8 +244,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         {
             var replaced = ActiveDriver().ReplaceAsync();
             LookAgain();
-            while (!replaced.IsCompleted && !_running.IsCompleted && !IsStopWanted)
-                await Task.WhenAny(replaced, NextPoll, _running).WaitAsync(cancellationToken);
+            while (!replaced.IsCompleted && !_controlLoop.IsCompleted && !IsStopWanted)
+                await Task.WhenAny(replaced, NextPoll, _controlLoop).WaitAsync(cancellationToken);
             if (replaced.IsCompleted && await replaced is { } why)
                 throw new ReplicaException(why);
         }
@@ -256,24 +258,24 @@ internal sealed class LocalReplica : IAsyncDisposable
         : IsStopWanted ? throw new ReplicaException(WhyStopped)
         : driver;
 
-    private async Task UntilStreamingAsync(Func<bool> isNew, CancellationToken cancellationToken)
+    private async Task UntilStreamingAsync(Func<bool> hasTakenEffect, CancellationToken cancellationToken)
     {
-        var seen = Time.GetTimestamp();
-        while (!isNew() || Report is not { Receipt: StreamState.Streaming })
+        var lastHealthyAt = Time.GetTimestamp();
+        while (!hasTakenEffect() || Report is not { Receipt: StreamState.Streaming })
         {
             if (IsStopWanted)
                 throw new ReplicaException(WhyStopped);
-            if (_running.IsCompleted)
+            if (_controlLoop.IsCompleted)
                 throw new ReplicaException($"{_self} no longer has a copy of {Row.Id}");
             if (IsPrimary)
                 throw new ReplicaException($"{_self} has become the primary");
             var timeout = _driver?.Server is null ? 2 * LastingProblem.Timeout : ReloadTimeout;
             // Only a problem that lasts ends the wait. A base backup may take any time.
             if (Report?.Copied is not null || Problem is not { } problem)
-                seen = Time.GetTimestamp();
-            else if (Time.GetElapsedTime(seen) > timeout)
+                lastHealthyAt = Time.GetTimestamp();
+            else if (Time.GetElapsedTime(lastHealthyAt) > timeout)
                 throw new ReplicaException(problem);
-            await Task.WhenAny(NextPoll, _running).WaitAsync(cancellationToken);
+            await Task.WhenAny(NextPoll, _controlLoop).WaitAsync(cancellationToken);
         }
     }
 
@@ -281,35 +283,35 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// longer configured for this node.</summary>
     public async Task StopAsync()
     {
-        _isStopping = true;
+        _isBeingRemoved = true;
         LookAgain();
-        await _running;
+        await _controlLoop;
         await DisposeAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
-        await _running;
+        await _stopLoop.CancelAsync();
+        await _controlLoop;
         if (_driver is { } driver)
             await driver.DisposeAsync();
         _driver = null;
-        await Moves.DisposeAsync();
+        await Hooks.DisposeAsync();
     }
 
     private async Task RunAsync(Task former)
     {
         await former;
-        while (!_end.IsCancellationRequested && !HasStopped())
+        while (!_stopLoop.IsCancellationRequested && !HasStopped())
         {
             string? problem = null;
             try
             {
-                _driver = await DriverAsync();
+                _driver = await GetOrOpenDriverAsync();
                 // The order comes first: a takeover should not wait for an answer of the server.
                 if (Report is { } last)
                     SendOrder(_driver, last);
-                var report = await _driver.ReportAsync(_end.Token);
+                var report = await _driver.ReportAsync(_stopLoop.Token);
                 SendOrder(_driver, report);
                 problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
                 PublishReport(report);
@@ -322,37 +324,45 @@ internal sealed class LocalReplica : IAsyncDisposable
             {
                 break;
             }
-            Moves.See(IsPrimary);
+            Hooks.See(IsPrimary);
             TrackProblems(problem);
-            Interlocked.Exchange(ref _polled, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+            Interlocked.Exchange(ref _nextPoll, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             using var timer = Time.CreateTimer(_ => LookAgain(), null, NextPollInterval(), Timeout.InfiniteTimeSpan);
-            await _wakeUp.WaitAsync(_end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _wakeUp.WaitAsync(_stopLoop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task<IReplicaDriver> DriverAsync()
+    /// <summary>Whether the driver's view of the files may be outdated. Call only outside of maintenance.</summary>
+    private bool MustReopen(IReplicaDriver driver)
+    {
+        // Maintenance has just ended, and the administrator may have moved the data.
+        if (driver.IsMaintained && driver.MayHaveMoved)
+            return true;
+        // The log has withdrawn the initialisation, or the port may have changed before the initialisation.
+        return _database is null ? driver.IsInitUnderWay : driver.IsOpenedBeforeInit;
+    }
+
+    private async Task<IReplicaDriver> GetOrOpenDriverAsync()
     {
         var isMaintained = _isMaintained;
-        // Reopen the driver if the administrator may have moved the data in maintenance, or changed the port before the
-        // initialisation, or if the log has withdrawn the initialisation.
-        if (
-            _driver is { } idle
-            && !isMaintained
-            && (
-                (idle.IsMaintained && idle.MayHaveMoved)
-                || (_database is null ? idle.IsInitUnderWay : idle.IsOpenedBeforeInit)
-            )
-        )
+        if (_driver is { } outdated && !isMaintained && MustReopen(outdated))
         {
             _driver = null;
-            await idle.DisposeAsync();
+            await outdated.DisposeAsync();
         }
         if (_driver is { } driver)
         {
             driver.IsMaintained = isMaintained;
             return driver;
         }
-        return await _servers.OpenAsync(Row, () => _database is not null, isMaintained, Moves, LookAgain, _end.Token);
+        return await _servers.OpenAsync(
+            Row,
+            () => _database is not null,
+            isMaintained,
+            Hooks,
+            LookAgain,
+            _stopLoop.Token
+        );
     }
 
     /// <summary>Ends the loop, and shuts the server down cleanly. A host that shuts down would otherwise fail to
@@ -360,8 +370,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
     public async Task ShutDownAsync(CancellationToken cancellationToken)
     {
-        await _end.CancelAsync();
-        await _running;
+        await _stopLoop.CancelAsync();
+        await _controlLoop;
         var driver = _driver;
         await DisposeAsync();
         if (driver is not null)
@@ -371,7 +381,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     private string WhyStopped =>
         $"{Row.Id} is stopped by an operator; drcm why {ShellWords.Quoted(Row.Id.ToString())} says how to start it";
 
-    private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });
+    private bool HasStopped() => _isBeingRemoved && (_database is null || _driver is null or { HasStopped: true });
 
     private void SendOrder(IReplicaDriver driver, ReplicaReport report)
     {
@@ -380,15 +390,12 @@ internal sealed class LocalReplica : IAsyncDisposable
         _isLogReplaced = false;
         if (_database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
             return;
-        driver.Take(
-            ReplicaOrders.Of(
-                _isStopping ? null
-                    : StopsWithResource ? database with { IsStopped = true }
-                    : database,
-                _self,
-                report
-            )
-        );
+        // Without a state, the order is to stop managing the server.
+        var wantedState =
+            _isBeingRemoved ? null
+            : StopsWithResource ? database with { IsStopped = true }
+            : database;
+        driver.Take(ReplicaOrders.Of(wantedState, _self, report));
     }
 
     private void PublishReport(ReplicaReport report)
@@ -404,22 +411,22 @@ internal sealed class LocalReplica : IAsyncDisposable
         }
         if (_driver!.Server is { } server)
         {
-            if (server != _server)
-                _onNewServer(_server = server);
-            _watch?.See(server, PrimaryDeadline.Applies(_database, report, _isMaintained));
+            if (server != _serverPid)
+                _onNewServer(_serverPid = server);
+            _primaryWatch?.See(server, PrimaryDeadline.Applies(_database, report, _isMaintained));
         }
         if (report.Equals(Report))
             return;
         // Ignore the WAL position, which changes at each poll of a busy server.
         if (Report is not { } former || !former.Steady().Equals(report.Steady()))
-            _changedAt = Time.GetTimestamp();
+            _reportChangedAt = Time.GetTimestamp();
         Report = report;
         _onChanged();
     }
 
     private void TrackProblems(string? problem)
     {
-        _ = _problem.See(problem);
+        _ = _orderProblem.See(problem);
         var problems = _driver?.Problems ?? [];
         bool[] changes =
         [
@@ -427,7 +434,7 @@ internal sealed class LocalReplica : IAsyncDisposable
             _archiveProblem.See(problems.TextFor(ProblemEffects.BackupsAtRisk)),
             _settingsProblem.See(problems.TextFor(ProblemEffects.DiffersFromPrimary)),
             _promotionProblem.See(problems.TextFor(ProblemEffects.PromotionAtRisk)),
-            _clientsProblem.See(Moves.Problem),
+            _hookProblem.See(Hooks.Problem),
         ];
         if (changes.Contains(true))
             _onChanged();
@@ -438,7 +445,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         // The next poll itself waits for the pending answer.
         if (_driver is { IsQueryPending: true })
             return PollIntervalMin;
-        var wait = Time.GetElapsedTime(_changedAt) * PollBackoffFactor;
+        var wait = Time.GetElapsedTime(_reportChangedAt) * PollBackoffFactor;
         return wait < PollIntervalMin ? PollIntervalMin
             : wait > PollIntervalMax ? PollIntervalMax
             : wait;

@@ -19,7 +19,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     private readonly Lock _lock = new();
     private readonly Lock _publishLock = new();
     private readonly SortedDictionary<ResourceId, LocalReplica> _replicas = [];
-    private readonly List<Task> _ending = [];
+    private readonly List<Task> _pendingStops = [];
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClusterState _state = ClusterState.Empty;
     private LogIndex _removedAt = LogIndex.None;
@@ -57,23 +57,22 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                 return;
             // Ignore states from before the log has recorded this run of the daemon: their promotions are no longer
             // valid (rule O9 of docs/internals/ownership.md).
-            if (
-                state.Nodes.TryGetValue(self, out var node)
-                    ? node.Incarnation != incarnation
-                    : !_state.Nodes.ContainsKey(self)
-            )
+            var predatesThisDaemon = state.Nodes.TryGetValue(self, out var node)
+                ? node.Incarnation != incarnation
+                : !_state.Nodes.ContainsKey(self);
+            if (predatesThisDaemon)
                 return;
             foreach (var (id, replica) in _replicas)
                 replica.IsStopWanted = Stops.EndsServers(state, id);
             if (!IsSameForReplicas(state))
             {
                 _state = state;
-                Configure(state.Definition!);
+                AddAndRemoveReplicas(state.Definition!);
                 foreach (var (id, replica) in _replicas)
                     replica.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
             }
             foreach (var (id, replica) in _replicas)
-                replica.Moves.Follow(SwitchoverFacts.Of(state, id, self));
+                replica.Hooks.Follow(SwitchoverFacts.Of(state, id, self));
         }
     }
 
@@ -105,7 +104,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             foreach (var row in rows)
             {
                 _replicas.Remove(row.Id, out var replica);
-                _ending.Add(Task.Run(() => EndAsync(row, replica)));
+                _pendingStops.Add(Task.Run(() => EndAsync(row, replica)));
             }
         }
     }
@@ -118,8 +117,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         {
             // An earlier daemon may have left servers running.
             if (_state.Definition is null && _removedAt == LogIndex.None)
-                _ending.AddRange(rows.Select(row => Task.Run(() => EndAsync(row, null))));
-            _ending.AddRange(_replicas.Values.Select(replica => replica.StopAsync()));
+                _pendingStops.AddRange(rows.Select(row => Task.Run(() => EndAsync(row, null))));
+            _pendingStops.AddRange(_replicas.Values.Select(replica => replica.StopAsync()));
             _replicas.Clear();
             (_state, _removedAt) = (ClusterState.Empty, removedAt);
         }
@@ -151,7 +150,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         lock (_lock)
             replicas = [.. _replicas.Values];
         using var timeout = new CancellationTokenSource(ShutdownTimeout, Time);
-        await Task.WhenAll(replicas.Select(c => c.ShutDownAsync(timeout.Token)))
+        await Task.WhenAll(replicas.Select(replica => replica.ShutDownAsync(timeout.Token)))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -162,7 +161,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         Task[] ending;
         lock (_lock)
         {
-            ending = [.. _ending, .. _replicas.Values.Select(c => c.DisposeAsync().AsTask())];
+            ending = [.. _pendingStops, .. _replicas.Values.Select(replica => replica.DisposeAsync().AsTask())];
             _replicas.Clear();
         }
         var ended = Task.WhenAll(ending);
@@ -175,37 +174,37 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             Notice("drcm ends, although its work on a database is not finished; see whether the server has stopped");
     }
 
-    private void Configure(ClusterDefinition definition)
+    private void AddAndRemoveReplicas(ClusterDefinition definition)
     {
         // A node that is no longer listed keeps the primary until another one has it.
         var rows = Topology
             .Of(definition)
-            .InOrder.Where(s =>
-                s.Lists(definition, self)
-                || _state.Databases.GetValueOrDefault(s.Id.Resource.Nickname)?.Last.Node == self
+            .InOrder.Where(slot =>
+                slot.Lists(definition, self)
+                || _state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)?.Last.Node == self
             )
-            .Select(s => s.Resource)
+            .Select(slot => slot.Resource)
             .OfType<DatabaseDefinition>()
             .DistinctBy(r => r.Id)
             .ToDictionary(r => r.Id);
-        var upgraded = new Dictionary<ResourceId, Task>();
+        var disposalsForUpgrade = new Dictionary<ResourceId, Task>();
         foreach (var (id, replica) in _replicas.ToArray())
         {
             if (rows.TryGetValue(id, out var row) && row.Cluster == replica.Row.Cluster)
                 continue;
             _replicas.Remove(id);
-            _ending.RemoveAll(e => e.IsCompleted);
+            _pendingStops.RemoveAll(e => e.IsCompleted);
             // Only a major upgrade lets a database continue in another PostgreSQL cluster.
             if (row is not null && _state.Databases.GetValueOrDefault(id.Nickname)?.Loss is not null)
-                upgraded[id] = Task.Run(() => replica.DisposeAsync().AsTask());
+                disposalsForUpgrade[id] = Task.Run(() => replica.DisposeAsync().AsTask());
             else
-                _ending.Add(replica.StopAsync());
+                _pendingStops.Add(replica.StopAsync());
         }
         foreach (var row in rows.Values.Where(r => !_replicas.ContainsKey(r.Id)))
         {
-            var moves = new SwitchoverHooks(self, Time, Notice);
+            var hooks = new SwitchoverHooks(self, Time, Notice);
             // The first order may be a switchover.
-            moves.Follow(SwitchoverFacts.Of(_state, row.Id, self));
+            hooks.Follow(SwitchoverFacts.Of(_state, row.Id, self));
             var replica = new LocalReplica(
                 self,
                 row,
@@ -214,8 +213,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                 Servers[row.Id.Kind],
                 PublishReports,
                 server => Running?.Invoke(row.Id, server),
-                moves,
-                upgraded.GetValueOrDefault(row.Id),
+                hooks,
+                disposalsForUpgrade.GetValueOrDefault(row.Id),
                 Watch,
                 Time
             );
@@ -240,8 +239,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             lock (_lock)
                 replicas = [.. _replicas.Values];
             Changed?.Invoke(
-                [.. replicas.Select(c => c.Report).OfType<ReplicaReport>()],
-                [.. replicas.SelectMany(c => c.Unfit)]
+                [.. replicas.Select(replica => replica.Report).OfType<ReplicaReport>()],
+                [.. replicas.SelectMany(replica => replica.Unfit)]
             );
         }
     }

@@ -15,7 +15,7 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
     private const double StopShare = 0.8;
 
     public override ProbeResult Probe() =>
-        replicas?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
+        replicas?.Of(row.Id) is { IsResourceStarted: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
             ? new ProbeResult(ProbeState.Active, "")
             : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
 
@@ -37,7 +37,7 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
     {
         if (replicas?.Of(row.Id) is not { } replica)
             return action == ScriptAction.Stop ? WorkStep.Done : new WorkStep($"this node has no copy of {row.Id}");
-        replica.HasRole = action == ScriptAction.Start;
+        replica.IsResourceStarted = action == ScriptAction.Start;
         if (action == ScriptAction.Stop)
             await AwaitServerStopAsync(replica, cancellationToken);
         // Without a grace period, a start right after a repair would count the old problem as a new failure.
@@ -45,7 +45,7 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
             replica.Time.GetTimestamp(),
             replica.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero
         );
-        while (replica is { HasRole: true, IsPrimary: false })
+        while (replica is { IsResourceStarted: true, IsPrimary: false })
         {
             if (replica.Problem is { } problem && replica.Time.GetElapsedTime(began) >= grace)
                 return new WorkStep(problem);

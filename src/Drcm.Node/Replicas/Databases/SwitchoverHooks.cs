@@ -26,17 +26,17 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
     private static readonly ScriptRunner Runner = new();
 
     private readonly Lock _lock = new();
-    private Task _running = Task.CompletedTask;
+    private Task _runningHook = Task.CompletedTask;
     private CancellationTokenSource _cancel = new();
     private SwitchoverFacts? _facts;
     private bool _isPrimary;
     private bool _isDisposed;
 
     /// <summary>The <c>after_move</c> command of the switchover that is under way; null: none is.</summary>
-    private string? _undo;
+    private string? _pendingAfterMove;
 
     /// <summary>Null: <c>after_move</c> is not due.</summary>
-    private DueRun? _due;
+    private DueRun? _dueAfterMove;
 
     /// <summary>The promotion and the command for which <c>after_move</c> was last scheduled.</summary>
     private (Promotion, string)? _scheduledFor;
@@ -74,21 +74,23 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
-        Task ran;
+        Task beforeMove;
         TimeSpan limit;
         lock (_lock)
         {
             if (_isDisposed || _facts is not { Row.BeforeMove.Length: > 0 } facts)
                 return;
-            (_undo, _due, limit) = (facts.Row.AfterMove, null, facts.Row.BeforeMoveTimeout);
-            Start(Call(facts, "before_move", facts.Row.BeforeMove, limit), result =>
+            (_pendingAfterMove, _dueAfterMove, limit) = (facts.Row.AfterMove, null, facts.Row.BeforeMoveTimeout);
+            StartHook(Call(facts, "before_move", facts.Row.BeforeMove, limit), result =>
             {
                 if (result is not ({ Succeeded: true } or { Killed: true, TimedOut: false }))
                     notice($"{facts.Row.Id}: before_move has failed, and the move continues: {result.Summary}");
             });
-            ran = _running;
+            beforeMove = _runningHook;
         }
-        await ran.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await beforeMove
+            .WaitAsync(limit, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
@@ -99,12 +101,16 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
     {
         lock (_lock)
         {
-            if (_undo is null)
+            if (_pendingAfterMove is null)
                 return;
-            _due = new DueRun(time.GetTimestamp()) { Undo = _undo, Ended = isSwitchedOver ? _facts?.Last : null };
+            _dueAfterMove = new DueRun(time.GetTimestamp())
+            {
+                FallbackCommand = _pendingAfterMove,
+                StoppedPromotion = isSwitchedOver ? _facts?.Last : null,
+            };
             if (_facts is { } facts)
                 _scheduledFor = (facts.Last, facts.Row.AfterMove);
-            _undo = null;
+            _pendingAfterMove = null;
             RunAfterMoveIfDue();
         }
     }
@@ -119,30 +125,30 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
             _isDisposed = true;
         }
         await _cancel.CancelAsync();
-        await _running;
+        await _runningHook;
         _cancel.Dispose();
     }
 
     private void RunAfterMoveIfDue()
     {
-        if (_isDisposed || _undo is not null || _facts is not { } facts)
+        if (_isDisposed || _pendingAfterMove is not null || _facts is not { } facts)
             return;
-        var isOwn = facts.Last.Node == self;
-        if (isOwn && _isPrimary && !facts.IsMaintained && _scheduledFor != (facts.Last, facts.Row.AfterMove))
+        var isPromotedHere = facts.Last.Node == self;
+        if (isPromotedHere && _isPrimary && !facts.IsMaintained && _scheduledFor != (facts.Last, facts.Row.AfterMove))
         {
             _scheduledFor = (facts.Last, facts.Row.AfterMove);
-            _due = new DueRun(time.GetTimestamp()) { Undo = _due?.Undo ?? "" };
+            _dueAfterMove = new DueRun(time.GetTimestamp()) { FallbackCommand = _dueAfterMove?.FallbackCommand ?? "" };
         }
-        if (_due is not { IsRunning: false } due)
+        if (_dueAfterMove is not { IsRunning: false } due)
             return;
-        var command = facts.Row.AfterMove.Length > 0 ? facts.Row.AfterMove : due.Undo;
-        var isServed = facts.IsReachable && facts.Last != due.Ended && (_isPrimary || !isOwn);
+        var command = facts.Row.AfterMove.Length > 0 ? facts.Row.AfterMove : due.FallbackCommand;
+        var isPrimaryReady = facts.IsReachable && facts.Last != due.StoppedPromotion && (_isPrimary || !isPromotedHere);
         if (command.Length == 0)
-            (_due, Problem) = (null, null);
-        else if (time.GetElapsedTime(due.Since) >= (due.RetryDelay ?? (isServed ? TimeSpan.Zero : ReachTimeout)))
+            (_dueAfterMove, Problem) = (null, null);
+        else if (time.GetElapsedTime(due.Since) >= (due.RetryDelay ?? (isPrimaryReady ? TimeSpan.Zero : ReachTimeout)))
         {
-            var running = _due = due with { IsRunning = true };
-            Start(Call(facts, "after_move", command, AfterMoveTimeout), result => RecordResult(running, result));
+            var running = _dueAfterMove = due with { IsRunning = true };
+            StartHook(Call(facts, "after_move", command, AfterMoveTimeout), result => RecordResult(running, result));
         }
     }
 
@@ -151,12 +157,16 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
         string message;
         lock (_lock)
         {
-            if (_isDisposed || !ReferenceEquals(due, _due))
+            if (_isDisposed || !ReferenceEquals(due, _dueAfterMove))
                 return;
             var seconds = Math.Min(2 * due.RetryDelay?.TotalSeconds ?? 1, RetryIntervalMax.TotalSeconds);
-            _due = result.Succeeded
+            _dueAfterMove = result.Succeeded
                 ? null
-                : new DueRun(time.GetTimestamp()) { Undo = due.Undo, RetryDelay = TimeSpan.FromSeconds(seconds) };
+                : new DueRun(time.GetTimestamp())
+                {
+                    FallbackCommand = due.FallbackCommand,
+                    RetryDelay = TimeSpan.FromSeconds(seconds),
+                };
             Problem = result.Succeeded ? null : $"after_move fails on {self}, and is repeated: {result.Summary}";
             if (Problem is null || due.RetryDelay is not null)
                 return;
@@ -167,31 +177,36 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
 
     /// <summary>Starts a hook after killing the previous one, so that a slow <c>before_move</c> cannot pause clients
     /// that <c>after_move</c> has resumed.</summary>
-    private void Start(ScriptCall call, Action<ScriptResult> ended)
+    private void StartHook(ScriptCall call, Action<ScriptResult> onResult)
     {
         _cancel.Cancel();
         _cancel.Dispose();
         _cancel = new CancellationTokenSource();
-        var (former, token) = (_running, _cancel.Token);
-        _running = Task.Run(
+        var (former, token) = (_runningHook, _cancel.Token);
+        _runningHook = Task.Run(
             async () =>
             {
                 await former;
-                ended(await Runner.RunAsync(call, token));
+                onResult(await Runner.RunAsync(call, token));
             },
             CancellationToken.None
         );
     }
 
-    private ScriptCall Call(SwitchoverFacts facts, string key, string command, TimeSpan limit) =>
+    private ScriptCall Call(SwitchoverFacts facts, string hookName, string command, TimeSpan limit) =>
         new()
         {
             Resource = default,
             Action = ScriptAction.Start,
-            Context = new ScriptContext(self, LogIndex.None, $"{key} of {facts.Row.Id}"),
+            Context = new ScriptContext(self, LogIndex.None, $"{hookName} of {facts.Row.Id}"),
             Problem = ShellWords.TrySplit(command, out var words, out var problem) ? null : problem,
             Words = words,
-            Environment = [$"DRCM_RESOURCE={facts.Row.Id}", $"DRCM_ACTION={key}", $"DRCM_PRIMARY={facts.Last.Node}"],
+            Environment =
+            [
+                $"DRCM_RESOURCE={facts.Row.Id}",
+                $"DRCM_ACTION={hookName}",
+                $"DRCM_PRIMARY={facts.Last.Node}",
+            ],
             Timeout = limit,
             Grace = TimeSpan.Zero,
         };
@@ -201,10 +216,10 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
     {
         /// <summary>The command to run if <c>after_move</c> was removed from cm.cfg after <c>before_move</c>
         /// ran.</summary>
-        public string Undo { get; init; } = "";
+        public string FallbackCommand { get; init; } = "";
 
         /// <summary>A promotion whose server has stopped, although the log may not say so yet.</summary>
-        public Promotion? Ended { get; init; }
+        public Promotion? StoppedPromotion { get; init; }
 
         /// <summary>Time until the next try; null: none has failed.</summary>
         public TimeSpan? RetryDelay { get; init; }

@@ -70,7 +70,7 @@ internal sealed class CopyHistory(string spoolDir)
     /// changes of other owners.</summary>
     /// <exception cref="IOException">The record is not on disk.</exception>
     /// <exception cref="UnauthorizedAccessException">The record is not on disk.</exception>
-    public void Became(CopyName name, CopyLineage lineage)
+    public void SetLineage(CopyName name, CopyLineage lineage)
     {
         lock (_lock)
             Store(name, lineage);

@@ -50,16 +50,16 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         Path.Combine(folder, KeyOf(place)) is var path && File.Exists(path) ? Read(path).Record : null;
 
     /// <summary>The records of all directories of a row or list.</summary>
-    public IEnumerable<(string Directory, CopyRecord Record)> All(CopyName name) => Files(name).Select(Read);
+    public IEnumerable<(string Directory, CopyRecord Record)> All(CopyName name) => RecordFilesOf(name).Select(Read);
 
     /// <summary>Whether the newest complete push of the row or list has left a record of each directory. Releases
     /// before feature level 5 leave only the lineage.</summary>
-    public bool AreComplete(CopyName name) => File.Exists(Path.Combine(folder, MarkOf(name)));
+    public bool AreComplete(CopyName name) => File.Exists(Path.Combine(folder, CompleteMarkerOf(name)));
 
     public void MarkComplete(CopyName name)
     {
-        if (!AreComplete(name) && Files(name).Length > 0)
-            store(MarkOf(name), "");
+        if (!AreComplete(name) && RecordFilesOf(name).Length > 0)
+            store(CompleteMarkerOf(name), "");
     }
 
     /// <summary>Deletes the records of a row or list. A push that leaves no records would make them untrue.</summary>
@@ -67,9 +67,9 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
     {
         lock (_lock)
         {
-            if (Files(name) is not [_, ..] files)
+            if (RecordFilesOf(name) is not [_, ..] files)
                 return;
-            foreach (var file in files.Append(Path.Combine(folder, MarkOf(name))))
+            foreach (var file in files.Append(Path.Combine(folder, CompleteMarkerOf(name))))
                 File.Delete(file);
             DurableFile.FlushDirectory(folder);
         }
@@ -112,12 +112,12 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
     /// meanwhile now exists only on other nodes, so the next push must not destroy it.</summary>
     public void NoteChanged(CopyName name)
     {
-        var end = MonotonicClock.Now + TakeoverWalkTimeout;
+        var deadline = MonotonicClock.Now + TakeoverWalkTimeout;
         foreach (var (directory, known) in All(name))
         {
             if (known is not { Stage: CopyStage.Received or CopyStage.Receiving, AtLeast.IsEmpty: false })
                 continue;
-            if (!ChangeTimes.IsQuietSince(directory, known.QuietSince, end - MonotonicClock.Now))
+            if (!ChangeTimes.IsQuietSince(directory, known.QuietSince, deadline - MonotonicClock.Now))
                 Change(new CopyPlace(name, directory), record => record.Missing());
         }
     }
@@ -135,7 +135,7 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         lock (_lock)
         {
             var before = Of(place);
-            if (before is null && Files(place.Name).Length >= DirectoriesMax)
+            if (before is null && RecordFilesOf(place.Name).Length >= DirectoriesMax)
                 throw new IOException($"{place.Name.Name} has more than {DirectoriesMax} directories; list a parent");
             var after = change(before ?? new CopyRecord());
             if (!ReferenceEquals(after, before))
@@ -152,19 +152,19 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
             ? (Uri.UnescapeDataString(directory), CopyRecord.Parse(text))
             : ("", new CopyRecord());
 
-    private static string MarkOf(CopyName name) => $"{CopyHistory.KeyOf(name)}@";
+    private static string CompleteMarkerOf(CopyName name) => $"{CopyHistory.KeyOf(name)}@";
 
     private static string KeyOf(CopyPlace place) =>
-        MarkOf(place.Name)
+        CompleteMarkerOf(place.Name)
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(place.Directory)), 0, NameBytes);
 
-    private string[] Files(CopyName name) =>
+    private string[] RecordFilesOf(CopyName name) =>
         Directory.Exists(folder)
             ?
             [
                 .. Directory
-                    .EnumerateFiles(folder, $"{MarkOf(name)}*")
-                    .Where(path => Path.GetFileName(path).Length == MarkOf(name).Length + (2 * NameBytes))
+                    .EnumerateFiles(folder, $"{CompleteMarkerOf(name)}*")
+                    .Where(path => Path.GetFileName(path).Length == CompleteMarkerOf(name).Length + (2 * NameBytes))
                     .Where(path => !path.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal)),
             ]
             : [];

@@ -20,10 +20,10 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
-    private const UnixFileMode Passable =
+    private const UnixFileMode FolderMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
 
-    private const UnixFileMode Shared =
+    private const UnixFileMode LockFileMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
     private readonly string _directory = Path.Combine(runDir, "sync");
@@ -42,13 +42,13 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         foreach (var step in new[] { _directory, Path.Combine(_directory, gate), directory })
         {
             if (!Directory.Exists(step))
-                SetPermissions(Directory.CreateDirectory(step).FullName, Passable);
+                SetPermissions(Directory.CreateDirectory(step).FullName, FolderMode);
         }
         var path = Path.Combine(directory, "lock");
         if (File.Exists(path))
             return path;
         using (File.Create(path))
-            SetPermissions(path, Shared);
+            SetPermissions(path, LockFileMode);
         return path;
     }
 
@@ -59,7 +59,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         var directory = Path.Combine(_directory, gate);
         if (!Directory.Exists(directory))
             return true;
-        var closed = new List<Descriptor>();
+        var removedLockFiles = new List<Descriptor>();
         try
         {
             foreach (
@@ -70,7 +70,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
                 // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream
                 // of the runtime, because that would need the lock.
                 if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file)
-                    closed.Add(file);
+                    removedLockFiles.Add(file);
 #pragma warning disable RS0030 // Lock files in run_dir.
                 Directory.Delete(token, recursive: true);
 #pragma warning restore RS0030
@@ -78,7 +78,7 @@ internal sealed class PushGates(string runDir, string clusterGroup)
             var since = MonotonicClock.Now;
             for (
                 var signal = Posix.SigTerm;
-                EndAll(closed, signal);
+                SignalAllHolders(removedLockFiles, signal);
                 signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill
             )
             {
@@ -90,23 +90,23 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         }
         finally
         {
-            foreach (var file in closed)
+            foreach (var file in removedLockFiles)
                 file.Dispose();
         }
     }
 
     /// <summary>Signals the holders of all files, even after the first one was found in use.</summary>
-    private static bool EndAll(List<Descriptor> files, int signal)
+    private static bool SignalAllHolders(List<Descriptor> files, int signal)
     {
         var found = false;
         foreach (var file in files)
-            found |= EndHolders(file, signal);
+            found |= SignalHolders(file, signal);
         return found;
     }
 
     /// <param name="signal">0: only checks.</param>
     /// <returns>True: a process had the file open, and was sent the signal.</returns>
-    private static bool EndHolders(Descriptor file, int signal)
+    private static bool SignalHolders(Descriptor file, int signal)
     {
         var name = new FileInfo(file.Path).LinkTarget;
         if (name is null)

@@ -26,22 +26,22 @@ internal sealed class PushReceiver
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
-    private readonly CopyHistory _copies;
+    private readonly CopyHistory _history;
     private readonly PushGates _gates;
     private readonly ReceivedCopies _received;
     private readonly Func<Task<ClusterState>> _readState;
 
-    /// <param name="look">Returns the current cluster state.</param>
+    /// <param name="readState">Returns the current cluster state.</param>
     public PushReceiver(
         NodeId self,
         IPeerRequests peers,
         CopyHistory copies,
         PushGates gates,
         DataSafety safety,
-        Func<Task<ClusterState>> look
+        Func<Task<ClusterState>> readState
     )
     {
-        (_self, _peers, _copies, _gates, _readState) = (self, peers, copies, gates, look);
+        (_self, _peers, _history, _gates, _readState) = (self, peers, copies, gates, readState);
         _received = new ReceivedCopies(self, copies, safety);
         Call.Serve(peers, AnswerOrRefuseAsync, why => Refusal(why));
     }
@@ -76,10 +76,10 @@ internal sealed class PushReceiver
             return permission;
         // A receiver of an earlier release accepts an empty lineage only if it has none, and a single token if that is
         // its newest.
-        if (
+        var mustChooseAsideFolder =
             !permission.IsJudged
-            && (question.IsNewList || await AcceptsAsync("") || !await AcceptsAsync($"{question.Token}"))
-        )
+            && (question.IsNewList || await AcceptsLineageAsync("") || !await AcceptsLineageAsync($"{question.Token}"));
+        if (mustChooseAsideFolder)
             permission = permission with
             {
                 Aside = AsideRule.FolderOf(question.Directory, new LogIndex(question.Token)),
@@ -92,7 +92,7 @@ internal sealed class PushReceiver
                 Aside = $"{permission.Aside}/{now}-{CopyRecords.NewName()}",
             };
 
-        async Task<bool> AcceptsAsync(string lineage) =>
+        async Task<bool> AcceptsLineageAsync(string lineage) =>
             (await AskAsync(node, question with { Lineage = lineage, IsOverwriting = false }, cancellationToken))
                 .WhyNot
                 .Length == 0;
@@ -114,9 +114,13 @@ internal sealed class PushReceiver
         }
     }
 
+    /// <summary>Checks that the sender owns the directory and has all local changes. Then records the end of its push,
+    /// or ends older pushes and allows the new one.</summary>
     private async Task<PeerAnswer> AnswerAsync(NodeId from, PeerQuestion question, CancellationToken cancellationToken)
     {
-        if (!ReplicationDefinition.IsName(question.Name) || CopyLineage.Parse(question.Lineage) is not { } source)
+        if (
+            !ReplicationDefinition.IsName(question.Name) || CopyLineage.Parse(question.Lineage) is not { } senderLineage
+        )
             return Refusal("a question that makes no sense");
         if (question.Directory.Length > 0 && !ReplicationDefinition.IsDirectory(question.Directory))
             return Refusal($"{question.Directory} is not a directory to replicate");
@@ -126,16 +130,18 @@ internal sealed class PushReceiver
         var row = name.IsList ? null : state.Definition?.Replications.FirstOrDefault(r => r.Name == name.Name);
         if (!name.IsList && row is null)
             return Refusal($"{_self} knows of no replication {name.Name} yet");
-        var side = row is not null
+        var owner = row is not null
             ? ActiveSide.OfResource(state, row.Follows)
             : ActiveSide.OfPair(state, new NodeId(question.Primary), new NodeId(question.Backup));
-        if (PushRule.WhyNotReceive(side, _self, from, token) is { } whyNot)
+        if (PushRule.WhyNotReceive(owner, _self, from, token) is { } whyNot)
             return Refusal(whyNot);
-        if (!question.IsOverwriting && CopyRule.WhyNot(from, source, _self, _copies.Of(name)) is { } lost)
-            return Refusal($"{lost}; compare the two copies, then overwrite that one with {name.Overwriting}");
+        if (
+            !question.IsOverwriting && CopyRule.WhyNot(from, senderLineage, _self, _history.Of(name)) is { } lostChanges
+        )
+            return Refusal($"{lostChanges}; compare the two copies, then overwrite that one with {name.Overwriting}");
         var place = new CopyPlace(name, question.Directory, question.Rules);
         if (question.IsDone || question.IsDirectoryDone)
-            return await Task.Run(() => RecordCompletion(question, place, source), cancellationToken);
+            return await Task.Run(() => RecordCompletion(question, place, senderLineage), cancellationToken);
         if (row is not null && DirectoryCheck.WhyNotTarget(row) is { } unfit)
             return Refusal($"{_self}: {unfit}");
         // Pushes that this node started as the owner, or received under an earlier token, must end.
@@ -148,7 +154,7 @@ internal sealed class PushReceiver
         if (permission.WhyNot.Length > 0)
             return permission;
         // Reading the tree takes time, in which this node may have become the owner.
-        return _copies.Of(name).Newest > token
+        return _history.Of(name).Newest > token
             ? Refusal($"{_self} has become the owner")
             : permission with
             {
@@ -167,15 +173,15 @@ internal sealed class PushReceiver
             : Refusal("a question that makes no sense");
     }
 
-    private PeerAnswer RecordCompletion(PeerQuestion question, CopyPlace place, CopyLineage source)
+    private PeerAnswer RecordCompletion(PeerQuestion question, CopyPlace place, CopyLineage senderLineage)
     {
         var aside = question.IsDirectoryDone ? _received.Complete(place, new LogIndex(question.Token)) : "";
-        if (_copies.Of(place.Name).Newest.Value > question.Token)
+        if (_history.Of(place.Name).Newest.Value > question.Token)
             return Refusal($"{_self} has become the owner");
         if (question.IsDone)
         {
-            _copies.Records.MarkComplete(place.Name);
-            _copies.Became(place.Name, source);
+            _history.Records.MarkComplete(place.Name);
+            _history.SetLineage(place.Name, senderLineage);
         }
         return new PeerAnswer("", "", IsJudged: true, aside);
     }

@@ -43,11 +43,11 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
                 ? CopyVerdict.Continued
                 : AsideRule.Judge(record, lineage, facts, offered, at => ChangeTimes.IsQuietSince(place.Directory, at));
         if (record is null)
-            Sweep(place, token);
+            TidyAsideFolders(place, token);
         var answer = new PeerAnswer("", "", IsJudged: true);
         if (verdict.SetsAside())
         {
-            var folder = MakeFolder(FolderOf(place, token), user);
+            var folder = MakeFolder(AsideFolderOf(place, token), user);
             var reason = safety.All.FirstOrDefault(item => item.Path == folder)?.Reason;
             safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
             // Kept files need extra room if they cannot be renamed across a mount point, or if failed pushes have each
@@ -71,10 +71,10 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     public string Complete(CopyPlace place, LogIndex token)
     {
         var facts = copies.Records.FactsOf(place);
-        var (folder, wasKeeping) = (FolderOf(place, token), copies.Records.Of(place) is { AtMost: null });
-        if (wasKeeping)
-            Sweep(place, token);
-        var hasKept = wasKeeping && Directory.Exists(folder);
+        var (folder, wasSettingAside) = (AsideFolderOf(place, token), copies.Records.Of(place) is { AtMost: null });
+        if (wasSettingAside)
+            TidyAsideFolders(place, token);
+        var hasKept = wasSettingAside && Directory.Exists(folder);
         if (hasKept)
         {
             // Otherwise a power cut could put the files back, where the next push would destroy them.
@@ -107,7 +107,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         return null;
     }
 
-    private static string FolderOf(CopyPlace place, LogIndex token) =>
+    private static string AsideFolderOf(CopyPlace place, LogIndex token) =>
         AsideRule.FolderOf(FileFacts.RealPath(place.Directory), token);
 
     private string Reason(CopyVerdict verdict, CopyPlace place, NodeId from) =>
@@ -130,10 +130,10 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             Directory.CreateDirectory(folder, Private);
             OpenFolder.Use(Path.GetDirectoryName(folder)!, folder, open =>
             {
-                var isOwn = FileFacts.Of(open.Place)?.User == account.User;
-                if (!isOwn && Directory.EnumerateFileSystemEntries(open.Place).Any())
+                var belongsToUser = FileFacts.Of(open.Place)?.User == account.User;
+                if (!belongsToUser && Directory.EnumerateFileSystemEntries(open.Place).Any())
                     throw new IOException($"it does not belong to {user}; rename it");
-                if (!isOwn)
+                if (!belongsToUser)
                     new Ownership(account.User, account.Group).GiveTo(open.Handle);
                 File.SetUnixFileMode(open.Handle, Private);
             });
@@ -147,9 +147,9 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
 
     /// <summary>Removes the folders that nothing was moved to, and reports the others: also those that were filled
     /// while this node ran an earlier release, or before it lost its spool.</summary>
-    private void Sweep(CopyPlace place, LogIndex token)
+    private void TidyAsideFolders(CopyPlace place, LogIndex token)
     {
-        var (real, newest) = (FileFacts.RealPath(place.Directory), FolderOf(place, token));
+        var (real, newest) = (FileFacts.RealPath(place.Directory), AsideFolderOf(place, token));
         var folders = Directory
             .GetDirectories(Path.GetDirectoryName(real) ?? real, $"*{AsideRule.Mark}*")
             .Where(path => path.StartsWith(real + AsideRule.Mark, StringComparison.Ordinal))

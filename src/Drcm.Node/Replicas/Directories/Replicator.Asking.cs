@@ -13,7 +13,7 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <content>Answers to <c>drcm sync</c>, and findings for the status, so that operators can see and start pushes. A
 /// push is an rsync run of one directory, which a row of <c>[CM_REPLICATION]</c> configures. Only the owner of the
-/// resource that the row follows may push; <c>side</c> has that node and its fencing token.</content>
+/// resource that the row follows may push.</content>
 internal sealed partial class Replicator
 {
     private const int RefusedCode = 1;
@@ -61,21 +61,21 @@ internal sealed partial class Replicator
 
     private IEnumerable<SyncLine> StatusOf(ClusterState state, ReplicationDefinition row)
     {
-        var side = ActiveSide.OfResource(state, row.Follows);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+        var owner = ActiveSide.OfResource(state, row.Follows);
+        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
         {
-            yield return Line(row, side, null, "idle", whyNot, null);
+            yield return Line(row, owner, null, "idle", whyNot, null);
             yield break;
         }
         var targets = PushRule.Targets(state, row.Follows, _self);
         if (targets.IsEmpty)
-            yield return Line(row, side, null, "idle", "no other node that may own it is up", null);
+            yield return Line(row, owner, null, "idle", "no other node that may own it is up", null);
         foreach (var to in targets)
         {
-            var newest = Results.Newest(row.Name, to) is { } result && result.Token == side.Token ? result : null;
+            var newest = Results.Newest(row.Name, to) is { } result && result.Token == owner.Token ? result : null;
             yield return Line(
                 row,
-                side,
+                owner,
                 to,
                 newest is null ? "never" : StatusReport.Word(newest.Outcome),
                 newest?.Detail ?? "",
@@ -105,25 +105,25 @@ internal sealed partial class Replicator
                 ),
             ];
         }
-        var side = ActiveSide.OfResource(state, row.Follows);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+        var owner = ActiveSide.OfResource(state, row.Follows);
+        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
             return [ControlAnswer.Refused($"{row.Name} is not pushed from here: {whyNot}", "ask there", RefusedCode)];
-        _copies.Writing(new CopyName(row.Name, IsList: false), side.Token);
+        _history.Writing(new CopyName(row.Name, IsList: false), owner.Token);
         var options = new PushOptions(IsDryRun: request.DryRun, IsOverwriting: request.Overwrite);
-        var results = await PushToAllAsync(state, row, side.Token, options, cancellationToken);
+        var results = await PushToAllAsync(state, row, owner.Token, options, cancellationToken);
         return results.Count == 0
             ? [ControlAnswer.Refused($"no other node that may own {row.Follows} is up", "start one", RefusedCode)]
             :
             [
                 .. results.Select(r => new ControlAnswer(
-                    Sync: Line(row, side, r.To, StatusReport.Word(r.Outcome), r.Detail, r.At)
+                    Sync: Line(row, owner, r.To, StatusReport.Word(r.Outcome), r.Detail, r.At)
                 )),
             ];
     }
 
     private SyncLine Line(
         ReplicationDefinition row,
-        ActiveSide side,
+        ActiveSide owner,
         NodeId? to,
         string result,
         string detail,
@@ -134,8 +134,8 @@ internal sealed partial class Replicator
             row.Follows.ToString(),
             row.Directory,
             row.Mode == ReplicationMode.Mirror ? "mirror" : "copy",
-            side.Node?.Value,
-            side.Token.Value,
+            owner.Node?.Value,
+            owner.Token.Value,
             to?.Value,
             result,
             detail,
@@ -143,6 +143,6 @@ internal sealed partial class Replicator
             to is { } node && Results.CompleteAt(row.Name, node) is { } complete
                 ? Math.Round((MonotonicClock.Now - complete).TotalMilliseconds)
                 : null,
-            _copies.Of(new CopyName(row.Name, IsList: false)).Newest.Value
+            _history.Of(new CopyName(row.Name, IsList: false)).Newest.Value
         );
 }

@@ -33,9 +33,9 @@ internal sealed partial class Replicator
     {
         foreach (var pair in _lists.Values.Select(l => l.Pair).Distinct())
         {
-            var side = ActiveSide.OfPair(state, pair.Primary, pair.Backup);
-            if (PushRule.WhyNotPush(side, _self, LeaseLeft) is null && Moving(state, pair).Contains(stopped))
-                await JoinLastPushAsync(pair, side.Token, stopped, cancellationToken);
+            var owner = ActiveSide.OfPair(state, pair.Primary, pair.Backup);
+            if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is null && MovingResources(state, pair).Contains(stopped))
+                await JoinLastPushAsync(pair, owner.Token, stopped, cancellationToken);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class Replicator
         {
             while (
                 MonotonicClock.Now - began < StopsTimeout
-                && !Moving(await _readState(), pair).All(last.Stopped.ContainsKey)
+                && !MovingResources(await _readState(), pair).All(last.Stopped.ContainsKey)
             )
                 await Task.Delay(StopsPollInterval, TimeProvider.System, ended);
             await Task.WhenAll(
@@ -98,14 +98,14 @@ internal sealed partial class Replicator
     /// sets files aside.</summary>
     private void NoteStopped(CopyName list, LogIndex token)
     {
-        foreach (var (directory, record) in BestEffort.Read(() => _copies.Records.All(list).ToList(), []))
+        foreach (var (directory, record) in BestEffort.Read(() => _history.Records.All(list).ToList(), []))
         {
             var place = new CopyPlace(list, directory, DirectoryInspector.RulesOf(record.Place));
-            BestEffort.Do(() => _copies.Records.Stopping(place, token));
+            BestEffort.Do(() => _history.Records.Stopping(place, token));
         }
     }
 
-    private static List<ResourceId> Moving(ClusterState state, NodePair pair) =>
+    private static List<ResourceId> MovingResources(ClusterState state, NodePair pair) =>
         [
             .. ActiveSide
                 .SlotsOfPair(state, pair.Primary, pair.Backup)

@@ -26,16 +26,16 @@ internal sealed partial class Replicator
         foreach (var (list, use) in _lists)
         {
             var name = new CopyName(list, IsList: true);
-            var side = ActiveSide.OfPair(state, use.Pair.Primary, use.Pair.Backup);
+            var owner = ActiveSide.OfPair(state, use.Pair.Primary, use.Pair.Backup);
             try
             {
-                if (side.Node == _self)
+                if (owner.Node == _self)
                 {
-                    if (TryRecordOwnership(name, side.Token))
+                    if (TryRecordOwnership(name, owner.Token))
                         await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
                     await _gates.CloseAsync(
                         PushGates.Pushing(name),
-                        LeaseLeft > TimeSpan.Zero ? side.Token.Value : null,
+                        LeaseLeft > TimeSpan.Zero ? owner.Token.Value : null,
                         cancellationToken
                     );
                 }
@@ -51,6 +51,8 @@ internal sealed partial class Replicator
         }
     }
 
+    /// <summary>Answers a script that wants to push. If this node is active and the receiver agrees, the answer has the
+    /// lock files that rsync must hold.</summary>
     private async Task<ImmutableArray<ControlAnswer>> BeginListAsync(
         SyncRequest request,
         uint user,
@@ -58,7 +60,7 @@ internal sealed partial class Replicator
     )
     {
         var state = await _readState();
-        if (Pair(state, request, out var primary, out var backup) is { } refusal)
+        if (ValidateRequest(state, request, out var primary, out var backup) is { } refusal)
             return [refusal];
         var name = new CopyName(request.Name, IsList: true);
         if (!_lists.ContainsKey(request.Name) && _lists.Count >= ListsMax)
@@ -67,20 +69,20 @@ internal sealed partial class Replicator
                 ControlAnswer.Refused($"more than {ListsMax} lists", "put several directories into one", RefusedCode),
             ];
         _lists[request.Name] = new ListUse(new NodePair(primary, backup), user);
-        var side = ActiveSide.OfPair(state, primary, backup);
-        if (side.Node == _self)
-            _copies.Writing(name, side.Token);
+        var owner = ActiveSide.OfPair(state, primary, backup);
+        if (owner.Node == _self)
+            _history.Writing(name, owner.Token);
         if (request.Directory.Length == 0)
-            _copies.Records.NoteMissing(name);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
-            return [Grant(whyNot)];
+            _history.Records.NoteMissing(name);
+        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
+            return [Denial(whyNot)];
         var other = _self == primary ? backup : primary;
         if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up)
-            return [Grant($"{other} is down")];
-        var question = Question(request, side.Token, primary, backup);
+            return [Denial($"{other} is down")];
+        var question = Question(request, owner.Token, primary, backup);
         if (request.Directory.Length > 0)
         {
-            var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), side.Token);
+            var versions = _history.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), owner.Token);
             question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
         var permission = await (
@@ -89,16 +91,16 @@ internal sealed partial class Replicator
                 : _receiver!.AskToBeginAsync(other, question, cancellationToken)
         );
         if (permission.WhyNot.Length > 0)
-            return [Grant(permission.WhyNot)];
+            return [Denial(permission.WhyNot)];
         var gate = PushGates.Pushing(name);
-        await _gates.CloseAsync(gate, side.Token.Value, cancellationToken);
-        var ownLock = _gates.Open(gate, side.Token.Value);
+        await _gates.CloseAsync(gate, owner.Token.Value, cancellationToken);
+        var ownLock = _gates.Open(gate, owner.Token.Value);
         var grant = new SyncGrant(
-            Side(),
-            Active(),
+            LocalRole(),
+            ActiveRole(),
             true,
             "",
-            side.Token.Value,
+            owner.Token.Value,
             permission.Lock,
             ownLock,
             permission.Aside,
@@ -106,30 +108,32 @@ internal sealed partial class Replicator
         );
         return [new ControlAnswer(Grant: grant)];
 
-        ControlAnswer Grant(string why) => new(Grant: new SyncGrant(Side(), Active(), false, why, side.Token.Value));
-        string Side() => _self == primary ? "primary" : "backup";
+        ControlAnswer Denial(string why) =>
+            new(Grant: new SyncGrant(LocalRole(), ActiveRole(), false, why, owner.Token.Value));
+        string LocalRole() => _self == primary ? "primary" : "backup";
         // Without a lease, a node only knows which node was active last.
-        string Active() =>
-            side.Node is not { } node || (node == _self && LeaseLeft <= TimeSpan.Zero) ? "none"
+        string ActiveRole() =>
+            owner.Node is not { } node || (node == _self && LeaseLeft <= TimeSpan.Zero) ? "none"
             : node == primary ? "primary"
             : "backup";
     }
 
+    /// <summary>Has the receiver record that the script has pushed one directory, or the whole list.</summary>
     private async Task<ImmutableArray<ControlAnswer>> EndListAsync(
         SyncRequest request,
         CancellationToken cancellationToken
     )
     {
         var state = await _readState();
-        if (Pair(state, request, out var primary, out var backup) is { } refusal)
+        if (ValidateRequest(state, request, out var primary, out var backup) is { } refusal)
             return [refusal];
-        var side = ActiveSide.OfPair(state, primary, backup);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+        var owner = ActiveSide.OfPair(state, primary, backup);
+        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
             return [Refused(whyNot)];
-        if (side.Token.Value != request.Token)
-            return [Refused($"the push was begun under token {request.Token}, it is {side.Token} by now")];
+        if (owner.Token.Value != request.Token)
+            return [Refused($"the push was begun under token {request.Token}, it is {owner.Token} by now")];
         var isDirectory = request.Directory.Length > 0;
-        var question = Question(request, side.Token, primary, backup) with
+        var question = Question(request, owner.Token, primary, backup) with
         {
             IsDone = !isDirectory,
             IsDirectoryDone = isDirectory,
@@ -139,9 +143,14 @@ internal sealed partial class Replicator
             return [Refused(recorded.WhyNot)];
         var place = new CopyPlace(new CopyName(request.Name, IsList: true), request.Directory);
         if (isDirectory)
-            BestEffort.Do(() => _copies.Records.Change(place, record => record.Pushed()));
-        var own = _self == primary ? "primary" : "backup";
-        return [new ControlAnswer(Grant: new SyncGrant(own, own, true, "", side.Token.Value, Aside: recorded.Aside))];
+            BestEffort.Do(() => _history.Records.Change(place, record => record.Pushed()));
+        var localRole = _self == primary ? "primary" : "backup";
+        return
+        [
+            new ControlAnswer(
+                Grant: new SyncGrant(localRole, localRole, true, "", owner.Token.Value, Aside: recorded.Aside)
+            ),
+        ];
 
         static ControlAnswer Refused(string why) =>
             ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
@@ -151,7 +160,7 @@ internal sealed partial class Replicator
         new(
             request.Name,
             token.Value,
-            _copies.Of(new CopyName(request.Name, IsList: true)).ToString(),
+            _history.Of(new CopyName(request.Name, IsList: true)).ToString(),
             IsDone: false,
             primary.Value,
             backup.Value,
@@ -161,7 +170,14 @@ internal sealed partial class Replicator
             request.Rules
         );
 
-    private ControlAnswer? Pair(ClusterState state, SyncRequest request, out NodeId primary, out NodeId backup)
+    /// <summary>Validates the request, and finds its two nodes.</summary>
+    /// <returns>The refusal; null: the request is valid.</returns>
+    private ControlAnswer? ValidateRequest(
+        ClusterState state,
+        SyncRequest request,
+        out NodeId primary,
+        out NodeId backup
+    )
     {
         (primary, backup) = (default, default);
         if (!ReplicationDefinition.IsName(request.Name))
@@ -180,9 +196,9 @@ internal sealed partial class Replicator
         }
         if (state.Definition is not { } definition)
             return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
-        if (Node(definition, request.Primary) is not { } first)
+        if (FindNode(definition, request.Primary) is not { } first)
             return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
-        if (Node(definition, request.Backup) is not { } second)
+        if (FindNode(definition, request.Backup) is not { } second)
             return Unknown(request.Backup, "BACKUP_FILESYSTEMS_IP");
         (primary, backup) = (first.Id, second.Id);
         if (first == second)
@@ -208,7 +224,7 @@ internal sealed partial class Replicator
             );
     }
 
-    private static NodeDefinition? Node(ClusterDefinition definition, string name) =>
+    private static NodeDefinition? FindNode(ClusterDefinition definition, string name) =>
         definition.Nodes.FirstOrDefault(n =>
             n.Id.Value == name || n.Hostname == name || n.KeepAliveAddresses.Contains(name)
         );

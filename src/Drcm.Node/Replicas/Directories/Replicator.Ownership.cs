@@ -17,7 +17,7 @@ internal sealed partial class Replicator
     /// <returns>Why the resource may not start; null: it may.</returns>
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        if (!_followed.Contains(request.Resource.Id))
+        if (!_replicatedResources.Contains(request.Resource.Id))
             return null;
         var state = await _readState();
         foreach (var row in Rows(state, request))
@@ -27,9 +27,9 @@ internal sealed partial class Replicator
             {
                 if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken))
                     return $"a push of {row.Name} to this node does not end";
-                _copies.Records.NoteMissing(name);
+                _history.Records.NoteMissing(name);
                 if (request.Token != LogIndex.None)
-                    _copies.Writing(name, request.Token);
+                    _history.Writing(name, request.Token);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -49,26 +49,26 @@ internal sealed partial class Replicator
     public async Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         // A stop with a limit is a release: there is no time for a push, and the right to push ends soon.
-        if (request.Limit is not null || (_lists.IsEmpty && !_followed.Contains(request.Resource.Id)))
+        if (request.Limit is not null || (_lists.IsEmpty && !_replicatedResources.Contains(request.Resource.Id)))
             return;
         var state = await _readState();
         foreach (var row in Rows(state, request).Where(r => r.Handover > TimeSpan.Zero))
         {
-            var side = ActiveSide.OfResource(state, row.Follows);
+            var owner = ActiveSide.OfResource(state, row.Follows);
             if (
-                side.Token != request.Token
+                owner.Token != request.Token
                 || !IsRevoked(state, row.Follows)
-                || PushRule.WhyNotPush(side, _self, LeaseLeft) is not null
+                || PushRule.WhyNotPush(owner, _self, LeaseLeft) is not null
             )
                 continue;
             // Without this record, the next push to this node sets files aside.
-            BestEffort.Do(() => _copies.Records.Stopping(CopyPlace.Of(row), side.Token));
+            BestEffort.Do(() => _history.Records.Stopping(CopyPlace.Of(row), owner.Token));
             using var timeout = new CancellationTokenSource(row.Handover, _time);
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             await PushToAllAsync(
                 state,
                 row,
-                side.Token,
+                owner.Token,
                 new PushOptions(Limit: row.Handover, IsHandover: true),
                 timeLimit.Token
             );

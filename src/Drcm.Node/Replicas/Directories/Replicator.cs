@@ -29,16 +29,16 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(2);
 
     private readonly NodeId _self;
-    private readonly CopyHistory _copies;
+    private readonly CopyHistory _history;
     private readonly PushGates _gates;
     private readonly ILogger _logger;
-    private readonly ConcurrentDictionary<string, PushSchedule> _rows = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<PushLease, bool> _pushes = new();
+    private readonly ConcurrentDictionary<string, PushSchedule> _schedules = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<PushLease, bool> _runningPushes = new();
     private readonly TimeProvider _time;
     private readonly ITimer _leaseTimer;
     private readonly PushMeter _meter;
     private long _leaseEndTicks;
-    private volatile ImmutableSortedSet<ResourceId> _followed = ImmutableSortedSet<ResourceId>.Empty;
+    private volatile ImmutableSortedSet<ResourceId> _replicatedResources = ImmutableSortedSet<ResourceId>.Empty;
     private Func<Task<ClusterState>> _readState = () => Task.FromResult(ClusterState.Empty);
     private Func<ReportPush, CancellationToken, Task<bool>> _reportToLeader = (_, _) => Task.FromResult(false);
     private Pusher? _pusher;
@@ -47,9 +47,14 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     public Replicator(NodeId self, CopyHistory copies, PushGates gates, TimeProvider time, ILogger<Replicator> logger)
     {
-        (_self, _copies, _gates, _time, _logger) = (self, copies, gates, time, logger);
+        (_self, _history, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
-        _leaseTimer = time.CreateTimer(_ => CheckLease(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _leaseTimer = time.CreateTimer(
+            _ => EndPushesWithLease(),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
     }
 
     public PushResults Results { get; } = new();
@@ -57,32 +62,41 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private TimeSpan LeaseLeft => new TimeSpan(Interlocked.Read(ref _leaseEndTicks)) - MonotonicClock.Now;
 
     /// <summary>Adds the parts that need the node loop, which is created together with this object.</summary>
-    /// <param name="look">Returns the current cluster state.</param>
-    /// <param name="tell">Sends the result of a push to the leader, for the log; false: it did not arrive.</param>
+    /// <param name="readState">Returns the current cluster state.</param>
+    /// <param name="reportToLeader">Sends the result of a push to the leader, for the log; false: it did not
+    /// arrive.</param>
     public void Connect(
-        Func<Task<ClusterState>> look,
-        Func<ReportPush, CancellationToken, Task<bool>> tell,
+        Func<Task<ClusterState>> readState,
+        Func<ReportPush, CancellationToken, Task<bool>> reportToLeader,
         PushReceiver receiver,
         Pusher pusher,
         ListScripts scripts
-    ) => (_readState, _reportToLeader, _receiver, _pusher, _scripts) = (look, tell, receiver, pusher, scripts);
+    ) =>
+        (_readState, _reportToLeader, _receiver, _pusher, _scripts) = (
+            readState,
+            reportToLeader,
+            receiver,
+            pusher,
+            scripts
+        );
 
     /// <summary>Sets the configuration in force; on the loop's thread.</summary>
-    public void Follow(ClusterDefinition definition) => _followed = [.. definition.Replications.Select(r => r.Follows)];
+    public void Follow(ClusterDefinition definition) =>
+        _replicatedResources = [.. definition.Replications.Select(r => r.Follows)];
 
     /// <summary>Sets the time at which the lease, and so each push, ends; null: the lease is gone. Called on the loop's
     /// thread.</summary>
     public void LeaseMoved(TimeSpan? leaseEnd)
     {
         Interlocked.Exchange(ref _leaseEndTicks, leaseEnd?.Ticks ?? 0);
-        if (!_pushes.IsEmpty)
-            CheckLease();
+        if (!_runningPushes.IsEmpty)
+            EndPushesWithLease();
     }
 
     /// <summary>Starts scheduled pushes until the daemon ends, which also ends running pushes.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var due = new List<Task>();
+        var startedPushes = new List<Task>();
         try
         {
             while (true)
@@ -93,20 +107,20 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 var state = await _readState().WaitAsync(cancellationToken);
                 // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all
                 // pushes.
-                var ended = due.FindAll(t => t.IsCompleted);
-                due.RemoveAll(ended.Contains);
+                var ended = startedPushes.FindAll(t => t.IsCompleted);
+                startedPushes.RemoveAll(ended.Contains);
                 await Task.WhenAll(ended);
                 foreach (var row in state.Definition?.Replications ?? [])
-                    Advance(state, row, due, cancellationToken);
+                    StartOrEndPushes(state, row, startedPushes, cancellationToken);
                 await CheckListsAsync(state, cancellationToken);
             }
         }
         finally
         {
-            await Task.WhenAll(due);
+            await Task.WhenAll(startedPushes);
         }
 
-        bool IsIdle() => _followed.IsEmpty && _lists.IsEmpty && due.Count == 0;
+        bool IsIdle() => _replicatedResources.IsEmpty && _lists.IsEmpty && startedPushes.Count == 0;
     }
 
     public void Dispose()
@@ -117,41 +131,43 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer
     /// run.</summary>
-    private void Advance(
+    private void StartOrEndPushes(
         ClusterState state,
         ReplicationDefinition row,
-        List<Task> due,
+        List<Task> startedPushes,
         CancellationToken cancellationToken
     )
     {
-        var side = ActiveSide.OfResource(state, row.Follows);
-        if (side.Node == _self && !TryRecordOwnership(new CopyName(row.Name, IsList: false), side.Token))
+        var owner = ActiveSide.OfResource(state, row.Follows);
+        if (owner.Node == _self && !TryRecordOwnership(new CopyName(row.Name, IsList: false), owner.Token))
             return;
         foreach (
-            var push in _pushes.Keys.Where(p => p.Row == row.Name && (side.Node != _self || side.Token != p.Token))
+            var push in _runningPushes.Keys.Where(p =>
+                p.Row == row.Name && (owner.Node != _self || owner.Token != p.Token)
+            )
         )
             push.End();
-        var schedule = _rows.GetOrAdd(row.Name, _ => new PushSchedule());
+        var schedule = _schedules.GetOrAdd(row.Name, _ => new PushSchedule());
         if (!IsStarted(state, row.Follows))
         {
             // No push looks at the directory now, and this is when people work on it.
-            BestEffort.Do(() => _copies.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
+            BestEffort.Do(() => _history.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
             return;
         }
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null)
+        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is not null)
             return;
         // A push of this row still runs.
         if (schedule.Busy.CurrentCount == 0)
             return;
         var targets = PushRule
             .Targets(state, row.Follows, _self)
-            .Where(t => schedule.IsDue(row, t, side.Token, state.Nodes[t].Epoch))
+            .Where(t => schedule.IsDue(row, t, owner.Token, state.Nodes[t].Epoch))
             .ToList();
         // A round without targets still notices an empty directory, for the nodes that return.
-        if (targets.Count == 0 && !schedule.IsDue(row, _self, side.Token, LogIndex.None))
+        if (targets.Count == 0 && !schedule.IsDue(row, _self, owner.Token, LogIndex.None))
             return;
-        schedule.Begin(_self, side.Token, LogIndex.None);
-        due.Add(PushAsync(state, row, side.Token, targets, PushOptions.Scheduled, cancellationToken));
+        schedule.Begin(_self, owner.Token, LogIndex.None);
+        startedPushes.Add(PushAsync(state, row, owner.Token, targets, PushOptions.Scheduled, cancellationToken));
     }
 
     private Task<IReadOnlyList<PushResult>> PushToAllAsync(
@@ -172,9 +188,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         CancellationToken cancellationToken
     )
     {
-        var schedule = _rows.GetOrAdd(row.Name, _ => new PushSchedule());
+        var schedule = _schedules.GetOrAdd(row.Name, _ => new PushSchedule());
         var results = new List<PushResult>();
-        BestEffort.Do(() => _copies.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
+        BestEffort.Do(() => _history.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
         await UnderLeaseAsync(row.Name, token, "", PushAllAsync, cancellationToken);
         return results;
 
@@ -192,13 +208,13 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                     results.Add(result);
                     if (options.IsDryRun)
                         continue;
-                    var isNews = Results.Add(row, result, options, epoch);
-                    if (isNews || result.Outcome != PushOutcome.Refused)
+                    var needsLogEntry = Results.Add(row, result, options, epoch);
+                    if (needsLogEntry || result.Outcome != PushOutcome.Refused)
                         LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
-                    if (isNews && result.Warning.Length > 0)
+                    if (needsLogEntry && result.Warning.Length > 0)
                         LogIncomplete(row.Name, result.Warning);
                     var isReported =
-                        !isNews || await _reportToLeader(Report(state, row, result, options), cancellationToken);
+                        !needsLogEntry || await _reportToLeader(Report(state, row, result, options), cancellationToken);
                     if (!isReported)
                         Results.ForgetReported(row.Name, target);
                     if (!isReported || result.Outcome == PushOutcome.Refused)
@@ -222,8 +238,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     )
     {
         using var lease = new PushLease(name, token, cancellationToken);
-        _pushes[lease] = true;
-        CheckLease();
+        _runningPushes[lease] = true;
+        EndPushesWithLease();
         try
         {
             await push(lease.Ended);
@@ -234,7 +250,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         }
         finally
         {
-            _pushes.TryRemove(lease, out _);
+            _runningPushes.TryRemove(lease, out _);
         }
     }
 
@@ -254,9 +270,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     }
 
     private bool TryRecordOwnership(CopyName name, LogIndex token) =>
-        BestEffort.Do(() => _copies.Writing(name, token), why => LogNotNoted(name.Name, why));
+        BestEffort.Do(() => _history.Writing(name, token), why => LogNotNoted(name.Name, why));
 
-    private void CheckLease()
+    private void EndPushesWithLease()
     {
         var left = LeaseLeft;
         if (left > TimeSpan.Zero)
@@ -264,7 +280,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             _leaseTimer.Change(left, Timeout.InfiniteTimeSpan);
             return;
         }
-        foreach (var push in _pushes.Keys)
+        foreach (var push in _runningPushes.Keys)
             push.End();
     }
 

@@ -26,29 +26,32 @@ internal sealed class Transfer(
     Func<ImmutableArray<string>, TimeSpan, Task<ScriptResult>> rsync
 )
 {
-    private readonly TimeSpan _end = MonotonicClock.Now + limit;
+    private readonly TimeSpan _deadline = MonotonicClock.Now + limit;
     private readonly RsyncTarget _target = new(row.AddressOf(to), permission.Lock, permission.Aside);
 
     public async Task<Ending> RunAsync(bool isDryRun)
     {
-        if (permission.Room is { } room && await CheckRoomAsync(room) is { } stopped)
-            return stopped;
+        if (permission.Room is { } room && await CheckRoomAsync(room) is { } failure)
+            return failure;
         // A source that cannot have ACLs would remove those of the other copy.
         var extras = DirectoryInspector.ExtrasOf(row.Directory);
         var result = await RunRsyncAsync(RsyncWords.Of(row, _target, extras, isDryRun));
-        var (first, refused) = (RsyncOutput.Read(result.Output), RsyncOutput.Refused(result.ExitCode, result.Output));
-        if (refused != FileExtras.None && !RsyncOutput.HasNotKept(result.Output))
+        var (statistics, refusedExtras) = (
+            RsyncOutput.Read(result.Output),
+            RsyncOutput.Refused(result.ExitCode, result.Output)
+        );
+        if (refusedExtras != FileExtras.None && !RsyncOutput.HasNotKept(result.Output))
         {
             // Only a run without these errors shows that all files have arrived.
-            var again = _target.Aside.Length == 0 ? _target : _target with { Aside = $"{_target.Aside}-2" };
-            result = await RunRsyncAsync(RsyncWords.Of(row, again, extras & ~refused, isDryRun));
+            var retryTarget = _target.Aside.Length == 0 ? _target : _target with { Aside = $"{_target.Aside}-2" };
+            result = await RunRsyncAsync(RsyncWords.Of(row, retryTarget, extras & ~refusedExtras, isDryRun));
         }
         if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
             return Failure(result);
         if (await SetLeftoversAsideAsync() is { } failed)
             return failed;
-        var warning = RsyncOutput.Warning(refused, to.Id);
-        var detail = isDryRun ? $"would push {first.Text}" : first.Text;
+        var warning = RsyncOutput.Warning(refusedExtras, to.Id);
+        var detail = isDryRun ? $"would push {statistics.Text}" : statistics.Text;
         return new(PushOutcome.Complete, warning.Length == 0 ? detail : $"{detail}; warning: {warning}", warning);
     }
 
@@ -73,7 +76,10 @@ internal sealed class Transfer(
     }
 
     private Task<ScriptResult> RunRsyncAsync(ImmutableArray<string> words) =>
-        rsync(words, TimeSpan.FromTicks(Math.Max((_end - MonotonicClock.Now).Ticks, TimeSpan.TicksPerMillisecond)));
+        rsync(
+            words,
+            TimeSpan.FromTicks(Math.Max((_deadline - MonotonicClock.Now).Ticks, TimeSpan.TicksPerMillisecond))
+        );
 
     private Ending Failure(ScriptResult result) =>
         new(
@@ -85,7 +91,8 @@ internal sealed class Transfer(
                 { HasStarted: false } => result.Output,
                 _ when RsyncOutput.HasNotKept(result.Output) => RsyncOutput.IsFull(result.Output)
                     ? NoRoom("the files")
-                    : $"{row.User} cannot move the files that the push replaces to {Folder} on {to.Id}, so they stay; "
+                    : $"{row.User} cannot move the files that the push replaces to {AsideFolder} on {to.Id}, "
+                        + "so they stay; "
                         + (
                             permission.IsJudged
                                 ? "correct the permissions there"
@@ -100,9 +107,9 @@ internal sealed class Transfer(
             }
         );
 
-    private string? Folder => Path.GetDirectoryName(permission.Aside);
+    private string? AsideFolder => Path.GetDirectoryName(permission.Aside);
 
     private string NoRoom(string what) =>
-        $"{to.Id} has no room in {Folder} to keep {what} that the push would replace; make room there, or move "
+        $"{to.Id} has no room in {AsideFolder} to keep {what} that the push would replace; make room there, or move "
         + $"those files out of {row.Directory} on {to.Id}";
 }

@@ -27,14 +27,14 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     private readonly Dictionary<string, DiskWatch> _watches = new(StringComparer.Ordinal);
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (bool? IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (bool? IsConfigured, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _reserved = new(StringComparer.Ordinal);
 
     /// <summary>What <see cref="Changed"/> last received. Default: the first poll is not over, so the node has reported
     /// that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _published;
     private long _periodicPolls;
-    private Task _sending = Task.CompletedTask;
+    private Task _pendingReport = Task.CompletedTask;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -80,27 +80,27 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await using var events = new DrbdEvents(programs);
-        for (var due = Task.CompletedTask; ; )
+        for (var pollTimer = Task.CompletedTask; ; )
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var (isDue, next) = (due.IsCompleted, events.NextAsync());
-            await ReadDisksAsync(isDue, cancellationToken);
+            var (isPeriodic, nextEvent) = (pollTimer.IsCompleted, events.NextAsync());
+            await ReadDisksAsync(isPeriodic, cancellationToken);
             await events.FollowAsync(
                 _published.Reports.IsDefault ? [] : [.. _published.Reports.Select(r => r.Disk)],
-                mayRetry: isDue
+                mayRetry: isPeriodic
             );
-            if (isDue)
-                due = CommonPause.EndAsync(Interval, cancellationToken);
-            await Task.WhenAny(due, next);
+            if (isPeriodic)
+                pollTimer = CommonPause.EndAsync(Interval, cancellationToken);
+            await Task.WhenAny(pollTimer, nextEvent);
         }
     }
 
-    /// <param name="isDue">True for a periodic poll; false: an event has caused this poll.</param>
-    private async Task ReadDisksAsync(bool isDue, CancellationToken cancellationToken)
+    /// <param name="isPeriodic">True for a periodic poll; false: an event has caused this poll.</param>
+    private async Task ReadDisksAsync(bool isPeriodic, CancellationToken cancellationToken)
     {
         if (State().Definition is not { } definition)
             return;
-        if (isDue)
+        if (isPeriodic)
             _periodicPolls++;
         var (reports, unfit) = (
             ImmutableArray.CreateBuilder<DiskReport>(),
@@ -120,21 +120,26 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 slot.Id,
                 await programs.StateAsync(disk, cancellationToken),
                 IsLeading(),
-                isDue
+                isPeriodic
             );
             if ((_reserved.GetValueOrDefault(disk) ?? watch.Fault) is { } why)
                 unfit.Add(new UnfitReport(DiskSource.NameOf(disk), why));
-            if (watch.Seen is not { } seen)
+            if (watch.Seen is not { } drbdState)
             {
                 _guards.Remove(disk);
                 continue;
             }
             if (watch.MayResumeWrites)
-                await programs.ResumeAsync(seen, cancellationToken);
+                await programs.ResumeAsync(drbdState, cancellationToken);
             foreach (var report in news)
                 await SendReportAsync(report, cancellationToken);
-            await CheckGuardAsync(state, slot.Id, disk, isDue, cancellationToken);
-            reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere == true });
+            await CheckGuardAsync(state, slot.Id, disk, isPeriodic, cancellationToken);
+            reports.Add(
+                ReportOf(disk, drbdState) with
+                {
+                    IsGuarded = _guards.GetValueOrDefault(disk).IsConfigured == true,
+                }
+            );
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
         if (
@@ -152,22 +157,22 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// decides.</summary>
     private async Task SendReportAsync(ReportDisk report, CancellationToken cancellationToken)
     {
-        if (!_sending.IsCompleted)
+        if (!_pendingReport.IsCompleted)
             return;
         // Throws if the former report has failed.
-        await _sending;
-        _sending = Tell(report, cancellationToken);
-        await _sending
+        await _pendingReport;
+        _pendingReport = Tell(report, cancellationToken);
+        await _pendingReport
             .WaitAsync(AnswerTimeout, Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private DiskReport ReportOf(string disk, DrbdState seen)
+    private DiskReport ReportOf(string disk, DrbdState drbdState)
     {
         var former = _reports.GetValueOrDefault(disk);
-        return _reports[disk] = seen.ToReport(
+        return _reports[disk] = drbdState.ToReport(
             disk,
-            former?.OutOfSync == seen.OutOfSync ? former.ChangedAt : Time.GetUtcNow()
+            former?.OutOfSync == drbdState.OutOfSync ? former.ChangedAt : Time.GetUtcNow()
         );
     }
 
@@ -184,25 +189,28 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         ClusterState state,
         SlotId id,
         string disk,
-        bool isDue,
+        bool isPeriodic,
         CancellationToken cancellationToken
     )
     {
-        var own = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
-        var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
+        var ownedSlot = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
+        var isGuardInLog = ownedSlot is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == ownedSlot.Token;
         var reportsFencing = state.Level >= FeatureLevel.Fourth;
-        var known = _guards.GetValueOrDefault(disk);
-        var isStale = reportsFencing && (known.IsThere is null || _periodicPolls % PollsPerGuardCheck == 0);
-        var isMissing = own is not null && !isLogged;
-        if (!(reportsFencing && known.Token != own?.Token) && !(isDue && (isStale || isMissing)))
+        var lastCheck = _guards.GetValueOrDefault(disk);
+        var isStale = reportsFencing && (lastCheck.IsConfigured is null || _periodicPolls % PollsPerGuardCheck == 0);
+        var logLacksGuard = ownedSlot is not null && !isGuardInLog;
+        var hasNewToken = reportsFencing && lastCheck.Token != ownedSlot?.Token;
+        var needsCheck = hasNewToken || (isPeriodic && (isStale || logLacksGuard));
+        if (!needsCheck)
             return;
         var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
         if (reportsFencing)
-            _guards[disk] = (isGuarded, own?.Token);
+            _guards[disk] = (isGuarded, ownedSlot?.Token);
         // Only the owner reports, and only a definite result that contradicts the log.
-        if (own is null || isGuarded != !isLogged)
+        var contradictsLog = isGuarded is not null && isGuarded != isGuardInLog;
+        if (ownedSlot is null || !contradictsLog)
             return;
-        var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
-        await SendReportAsync(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
+        var news = isGuardInLog ? DiskNews.Unguarded : DiskNews.Guarded;
+        await SendReportAsync(new ReportDisk(news, disk, self, id, ownedSlot.Token), cancellationToken);
     }
 }

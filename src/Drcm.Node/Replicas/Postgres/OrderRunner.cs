@@ -17,44 +17,50 @@ namespace Drcm.Node.Replicas.Postgres;
 internal sealed class OrderRunner
 {
     private readonly ReplicaContext _context;
-    private readonly LocalSession _local;
+    private readonly LocalSession _localSession;
     private readonly MaintenanceHold _maintenance;
     private readonly ServerUpkeep _upkeep;
-    private readonly WorkState _state;
-    private readonly OwnServer _own;
+    private readonly WorkState _orderWork;
+    private readonly OwnServer _postgres;
     private readonly FollowOrders _followOrders;
     private readonly PrimaryOrders _primaryOrders;
     private readonly StalledReplay _stalledReplay;
     private readonly LostFiles _lostFiles;
-    private bool _hasRun;
+    private bool _hasRunAnOrder;
 
     public OrderRunner(
         ReplicaContext context,
-        LocalSession local,
+        LocalSession localSession,
         MaintenanceHold maintenance,
         ServerUpkeep upkeep,
-        WorkState state
+        WorkState orderWork
     )
     {
-        (_context, _local, _maintenance, _upkeep, _state) = (context, local, maintenance, upkeep, state);
-        _own = new OwnServer(context, local, maintenance, upkeep.Archive);
-        _followOrders = new FollowOrders(context, local, maintenance, _own, state, upkeep.Removal);
-        _primaryOrders = new PrimaryOrders(context, local, upkeep, _own, state);
+        (_context, _localSession, _maintenance, _upkeep, _orderWork) = (
+            context,
+            localSession,
+            maintenance,
+            upkeep,
+            orderWork
+        );
+        _postgres = new OwnServer(context, localSession, maintenance, upkeep.Archive);
+        _followOrders = new FollowOrders(context, localSession, maintenance, _postgres, orderWork, upkeep.Removal);
+        _primaryOrders = new PrimaryOrders(context, localSession, upkeep, _postgres, orderWork);
         _stalledReplay = new StalledReplay(context);
-        _lostFiles = new LostFiles(context, maintenance, _own);
+        _lostFiles = new LostFiles(context, maintenance, _postgres);
     }
 
     /// <summary>Why a replica replays nothing, as a clause; null: it does.</summary>
-    public string? ReplayProblem => _own.ReplayPauses.LeftForMaintenance ?? _stalledReplay.Problem;
+    public string? ReplayProblem => _postgres.ReplayPauses.LeftForMaintenance ?? _stalledReplay.Problem;
 
     /// <exception cref="DatabaseException">Not done; it may be repeated.</exception>
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        _state.Progress = new OrderProgress(order.Entry) { Loss = order.Loss };
+        _orderWork.ReportedProgress = new OrderProgress(order.Entry) { Loss = order.Loss };
         if (order is Follow)
-            (_state.FailedPromotion, _state.Pause) = (null, null);
-        _state.KeepOnlyFailedPromotion();
+            (_orderWork.FailedPromotion, _orderWork.TakeoverPause) = (null, null);
+        _orderWork.KeepOnlyFailedPromotion();
         // If the log has chosen restored data on this node, they take the place of the present data first.
         await new RestoredExchange(_context).RunAsync(order, _maintenance, cancellationToken);
         // An unrelated database is not drcm's to stop: only drcm's own records go.
@@ -66,13 +72,13 @@ internal sealed class OrderRunner
         if (order is not StopManaging)
             await _followOrders.OtherDatabase.RefuseWithoutConsentAsync(order, cancellationToken);
         // The data of a stopped server may have been exchanged, so they have to be compared again.
-        if (_own.Server.Running is { } server)
+        if (_postgres.Server.Running is { } server)
             await PrepareRunningServerAsync(server);
         else
-            _own.HistoryCheck.IsComparedWithPrimary = false;
-        _hasRun = true;
+            _postgres.HistoryCheck.IsComparedWithPrimary = false;
+        _hasRunAnOrder = true;
         // A server that was started without drcm's settings cannot carry out an order.
-        await new ForeignServer(_context, _own.Server, _maintenance).EndAsync(order, cancellationToken);
+        await new ForeignServer(_context, _postgres.Server, _maintenance).EndAsync(order, cancellationToken);
         // Without new sessions, no list of synchronous replicas is proven and no switchover is made. The stop leads to
         // a takeover.
         if (
@@ -81,24 +87,25 @@ internal sealed class OrderRunner
         )
             throw new DatabaseException("PostgreSQL does not run");
         if (order is Follow && !_maintenance.IsOn)
-            await _upkeep.SettingsRollout.BeginAsync(cancellationToken);
+            await _upkeep.SettingsRollout.AdoptProvenSettingsAsync(cancellationToken);
         // A pending reinit needs a primary to copy from, so any other order ends it.
         if (order is not Follow)
-            _state.TakeReinitRequest()?.SetResult(WorkState.Interrupted);
-        await (
-            order switch
-            {
-                Follow follow => _followOrders.FollowAsync(follow, cancellationToken),
-                DetachReplica detach => _followOrders.DetachForTakeoverAsync(detach, cancellationToken),
-                Promote promote => _primaryOrders.PromoteAsync(promote),
-                Serve serve => _primaryOrders.ServeAsync(serve, cancellationToken),
-                DemoteForSwitchover switchOver => _primaryOrders.SwitchOverAsync(switchOver, cancellationToken),
-                StayStopped => StayStoppedAsync(cancellationToken),
-                StopManaging => StopManagingAsync(cancellationToken),
-                _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
-            }
-        );
+            _orderWork.TakeReinitRequest()?.SetResult(WorkState.ReinitInterrupted);
+        await ChangeRoleAsync(order, cancellationToken);
     }
+
+    private Task ChangeRoleAsync(ReplicaOrder order, CancellationToken cancellationToken) =>
+        order switch
+        {
+            Follow follow => _followOrders.FollowAsync(follow, cancellationToken),
+            DetachReplica detach => _followOrders.DetachForTakeoverAsync(detach, cancellationToken),
+            Promote promote => _primaryOrders.PromoteAsync(promote),
+            Serve serve => _primaryOrders.ServeAsync(serve, cancellationToken),
+            DemoteForSwitchover switchOver => _primaryOrders.SwitchOverAsync(switchOver, cancellationToken),
+            StayStopped => StayStoppedAsync(cancellationToken),
+            StopManaging => StopManagingAsync(cancellationToken),
+            _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
+        };
 
     /// <summary>The periodic check after an order: keeps the server in the ordered state, and collects its
     /// problems.</summary>
@@ -107,42 +114,42 @@ internal sealed class OrderRunner
     public async Task RunUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         // A detached replica may accept no session until it gets more WAL, and the checks need one.
-        if (order is DetachReplica && !_own.Running.IsReady)
+        if (order is DetachReplica && !_postgres.RunningOrThrow.IsReady)
             return;
         if (order is Follow)
             await _followOrders.RefuseWithoutTablespaceAsync(cancellationToken);
+        var isReplica = order is Follow or DetachReplica;
         // The order is repeated for a server that has ended.
-        if (
-            await _lostFiles.StopServerIfNeededAsync(
-                mayLackSocket: order is not (Follow or DetachReplica),
-                cancellationToken
-            )
-        )
+        if (await _lostFiles.StopServerIfNeededAsync(mayLackSocket: !isReplica, cancellationToken))
             return;
-        var gone = await _lostFiles.FindAsync(_own.Running, cancellationToken);
-        var session = await _local.GetAsync(cancellationToken);
+        var whatIsMissing = await _lostFiles.FindAsync(_postgres.RunningOrThrow, cancellationToken);
+        var session = await _localSession.GetAsync(cancellationToken);
         // The replay pauses if a limit such as max_connections is below the primary's. The next start raises it.
-        if (order is Follow or DetachReplica && await _own.Limits.IsReplayPausedAsync(session, cancellationToken))
+        if (isReplica && await _postgres.Limits.IsReplayPausedAsync(session, cancellationToken))
         {
-            await _own.StopAtOnceAsync();
+            await _postgres.StopAtOnceAsync();
             return;
         }
-        if (order is Follow or DetachReplica)
-            await _own.ReplayPauses.EndAsync(session, cancellationToken);
-        _own.UndoOverridingSettings();
-        var access = await _upkeep.UpdateAccessRulesAsync(session, cancellationToken);
+        if (isReplica)
+            await _postgres.ReplayPauses.EndAsync(session, cancellationToken);
+        _postgres.UndoOverridingSettings();
+        var hbaProblem = await _upkeep.UpdateAccessRulesAsync(session, cancellationToken);
         if (order is Follow follow)
         {
             await _followOrders.StreamAsync(follow, cancellationToken);
-            await _stalledReplay.CheckAsync(await _local.GetAsync(cancellationToken), cancellationToken);
+            await _stalledReplay.CheckAsync(await _localSession.GetAsync(cancellationToken), cancellationToken);
         }
         if (order is Serve or Follow)
-            await _upkeep.SettingsRollout.KeepAsync(order, await _local.GetAsync(cancellationToken), cancellationToken);
+            await _upkeep.SettingsRollout.ApplyIfDueAsync(
+                order,
+                await _localSession.GetAsync(cancellationToken),
+                cancellationToken
+            );
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
-        var lostFile = gone is null ? null : $"{gone}; {remedy} makes it again";
-        _state.SetCheckResult([
-            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.None, lostFile),
-            .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, access),
+        var lostFileProblem = whatIsMissing is null ? null : $"{whatIsMissing}; {remedy} makes it again";
+        _orderWork.SetCheckResult([
+            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.None, lostFileProblem),
+            .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, hbaProblem),
             .. await _upkeep.RunAsync(order, session, cancellationToken),
         ]);
         await _upkeep.SetAsideUnusedRestoresAsync(cancellationToken);
@@ -154,26 +161,26 @@ internal sealed class OrderRunner
         // A daemon that was killed during a switchover may have left the postmaster halted by SIGSTOP.
         DatabaseServer.LetClientsIn(server.Id);
         // A daemon that was killed while it tried new settings may have left some that let no session in.
-        if (!_hasRun && server.IsOwn(_context.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
-            _own.Server.Reload();
+        if (!_hasRunAnOrder && server.IsOwn(_context.Files) && BestEffort.Read(_postgres.Settings.WriteIncluded, false))
+            _postgres.Server.Reload();
         // A smart shutdown waits for drcm's session. Close it here, because maintenance may refuse the order early.
         if (server.IsStopping)
-            await _local.DisposeAsync();
+            await _localSession.DisposeAsync();
     }
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
-        if (_maintenance.IsOn || _own.Server.Running is not { } server)
+        if (_maintenance.IsOn || _postgres.Server.Running is not { } server)
             return;
-        await _own.Server.StopAsync(cancellationToken);
+        await _postgres.Server.StopAsync(cancellationToken);
         // Store the final WAL position, so that a later return to an older snapshot is noticed (rule 11 of
         // docs/internals/postgres.md). The last poll may have missed the last commits.
         if (
             server.IsPrimary
             && ControlFile.Of(_context.Files) is { IsStoppedPrimary: true } control
-            && _context.StateFile.Stored is { Known.Timeline: > 0 } stored
+            && _context.StateFile.Stored is { DurableWalEnd.Timeline: > 0 } stored
         )
-            _context.StateFile.StoreWalEnd(stored.Name, stored.Known with { Position = control.Checkpoint });
+            _context.StateFile.StoreWalEnd(stored.Name, stored.DurableWalEnd with { Position = control.Checkpoint });
         if (server.IsPrimary && _upkeep.SettingsRollout.Report.HasLowerLimit)
             await LimitLowering.RunAsync(_context);
         _upkeep.Archive.NoteStop();
@@ -183,9 +190,9 @@ internal sealed class OrderRunner
     /// because they may change before the node has this database again.</summary>
     private async Task StopManagingAsync(CancellationToken cancellationToken)
     {
-        _state.ClearCheckResult();
-        var isPrimary = _own.Server.Running is { IsPrimary: true };
-        await _own.Server.StopAsync(cancellationToken);
+        _orderWork.ClearCheckResult();
+        var isPrimary = _postgres.Server.Running is { IsPrimary: true };
+        await _postgres.Server.StopAsync(cancellationToken);
         ReplicaSlots.RemoveAll(_context.Files);
         DatabaseSettings.Remove(_context.Files);
         ForgetReplica();

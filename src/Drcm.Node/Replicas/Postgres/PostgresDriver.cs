@@ -18,8 +18,7 @@ namespace Drcm.Node.Replicas.Postgres;
 /// which the leader decides takeovers.</summary>
 /// <remarks>An order is what the cluster log demands of this server, such as to follow or to serve; its entry is its
 /// log index. A copy is a node's data, and gets a new name when they are replaced. It is stray if no promotion in the
-/// log explains its timeline. A silent replica has stopped receiving WAL for a takeover. A closed one accepts no
-/// session yet. An accepted loss is an operator's decision to continue without some commits.</remarks>
+/// log explains its timeline. An accepted loss is an operator's decision to continue without some commits.</remarks>
 internal sealed class PostgresDriver : IReplicaDriver
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
@@ -36,12 +35,12 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     private readonly ReplicaContext _context;
     private readonly LocalSession _workSession;
-    private readonly WorkState _state;
+    private readonly WorkState _orderWork;
     private readonly OrderRunner _runner;
     private readonly ServerUpkeep _upkeep;
-    private readonly ServerWatch _watch;
+    private readonly ServerWatch _serverWatch;
     private readonly HangWatch _hangWatch;
-    private readonly TablespaceWatch _tablespace;
+    private readonly TablespaceWatch _tablespaceWatch;
     private readonly ReplicaCrashes _crashes;
     private readonly LostPrimary _lostPrimary;
     private readonly MaintenanceHold _maintenance = new();
@@ -51,21 +50,21 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>The lock on the data directory. Either an order or <c>pg_upgrade</c> holds it.</summary>
     private readonly SemaphoreSlim _dataLock = new(1);
     private volatile ReplicaOrder? _order;
-    private CancellationTokenSource _cancel = new();
-    private Task _running = Task.CompletedTask;
-    private readonly ReplayDelay _delay = new();
+    private CancellationTokenSource _cancelOrder = new();
+    private Task _orderLoop = Task.CompletedTask;
+    private readonly ReplayDelay _replayDelay = new();
     private volatile ReplicaOrder? _completedOrder;
-    private volatile bool _hasFailedToBegin;
+    private volatile bool _hasFirstStartFailed;
     private volatile string? _whyDiskFull;
-    private bool _isToRepeat;
-    private TlsRequirement? _tls;
-    private long? _firstFailure;
+    private bool _mustRepeatOrder;
+    private TlsRequirement? _tlsOfLastOrder;
+    private long? _firstStartFailingSince;
 
     /// <summary>Time of the first poll that found no WAL stream, since the last stream or the order; 0: none.</summary>
-    private long _unconnectedAt;
+    private long _notStreamingSince;
 
     /// <summary>A replica: the last known report of a primary. It stays while the primary's daemon restarts.</summary>
-    private ReplicaReport? _primary;
+    private ReplicaReport? _primaryReport;
 
     private bool _hasSampledReplica;
 
@@ -73,9 +72,9 @@ internal sealed class PostgresDriver : IReplicaDriver
     {
         _context = context;
         _workSession = new LocalSession(context.Files);
-        _watch = new ServerWatch(context);
+        _serverWatch = new ServerWatch(context);
         _hangWatch = new HangWatch(context, _maintenance);
-        _tablespace = new TablespaceWatch(context.Files);
+        _tablespaceWatch = new TablespaceWatch(context.Files);
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
         _lostPrimary = new LostPrimary(context);
         _server = new DatabaseServer(context.Files);
@@ -83,8 +82,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         _upgrader = new Upgrader(context, _dataLock, () =>
             _order is StayStopped && _completedOrder is StayStopped stop ? stop.Entry : null
         );
-        _state = new WorkState(context.Time, () => Progressed?.Invoke());
-        _runner = new OrderRunner(context, _workSession, _maintenance, _upkeep, _state);
+        _orderWork = new WorkState(context.Time, () => Progressed?.Invoke());
+        _runner = new OrderRunner(context, _workSession, _maintenance, _upkeep, _orderWork);
     }
 
     /// <summary>Called when the next report will tell something new.</summary>
@@ -104,7 +103,7 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public int? Server => _server.Running?.Id;
 
-    public bool HasStopped => _order is null || (_order is StopManaging && _running.IsCompleted);
+    public bool HasStopped => _order is null || (_order is StopManaging && _orderLoop.IsCompleted);
 
     public IReadOnlyList<ReplicaProblem> Problems =>
         [
@@ -112,7 +111,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
             .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
             .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _hangWatch.Problem),
-            .. _state.Problems,
+            .. _orderWork.Problems,
             .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
             .. ReplicaProblem.IfAny(
                 ProblemCode.Archive,
@@ -129,11 +128,11 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public bool HasLowerLimit => _upkeep.SettingsRollout.Report.HasLowerLimit;
 
-    public bool IsQueryPending => _watch.IsQueryPending;
+    public bool IsQueryPending => _serverWatch.IsQueryPending;
 
     public bool IsInitUnderWay => new FormerServer(_context).IsNoted;
 
-    public bool HasOtherDatabase => _state.HasOtherDatabase;
+    public bool HasOtherDatabase => _orderWork.HasOtherDatabase;
 
     public bool IsMaintained
     {
@@ -142,29 +141,32 @@ internal sealed class PostgresDriver : IReplicaDriver
     }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
-    public double Copied => _state.Copied;
+    public double Copied => _orderWork.BackupProgress;
 
+    /// <summary>Cancels the work on the previous order, and starts this one. The same order runs again only if its
+    /// result was undone, or for a reinit or a new TLS requirement.</summary>
     public void Take(ReplicaOrder order)
     {
         // A changed TLS requirement repeats the order. A replica would otherwise keep connecting with the old one.
         var tls = _context.Tls();
-        var isSame =
+        var isSameOrder =
             _order?.Entry == order.Entry
             && _order.GetType() == order.GetType()
-            && !Interlocked.Exchange(ref _isToRepeat, false)
-            && (tls == _tls || order is not Follow);
-        _tls = tls;
-        if (isSame && !(ReferenceEquals(_completedOrder, _order) && IsUndone(order)))
+            && !Interlocked.Exchange(ref _mustRepeatOrder, false)
+            && (tls == _tlsOfLastOrder || order is not Follow);
+        _tlsOfLastOrder = tls;
+        var wasUndone = isSameOrder && ReferenceEquals(_completedOrder, _order) && IsUndone(order);
+        if (isSameOrder && !wasUndone)
             return;
         // The same order gets here only if it was undone. A replica that is gone without drcm's doing has crashed.
-        if (!isSame)
-            _unconnectedAt = 0;
+        if (!isSameOrder)
+            _notStreamingSince = 0;
         else if (order is Follow && _maintenance is { IsOn: false, MayStart: false } && Server is null)
             _crashes.Count();
         _order = order;
-        _cancel.Cancel();
-        _cancel = new CancellationTokenSource();
-        _running = RunAsync(_running, order, _cancel.Token);
+        _cancelOrder.Cancel();
+        _cancelOrder = new CancellationTokenSource();
+        _orderLoop = RunOrderLoopAsync(_orderLoop, order, _cancelOrder.Token);
     }
 
     /// <summary>Tells the server to stop. When it has, the next <see cref="Take"/> starts it again.</summary>
@@ -178,60 +180,62 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        await using var own = new LocalSession(_context.Files);
-        _ = await (await own.GetAsync(cancellationToken)).AskAsync("checkpoint", cancellationToken);
+        await using var checkpointSession = new LocalSession(_context.Files);
+        _ = await (await checkpointSession.GetAsync(cancellationToken)).AskAsync("checkpoint", cancellationToken);
     }
 
     public Task<string?> ReplaceAsync()
     {
-        var replaced = _state.RequestReinitAsync();
-        Volatile.Write(ref _isToRepeat, true);
+        var replaced = _orderWork.RequestReinitAsync();
+        Volatile.Write(ref _mustRepeatOrder, true);
         return replaced;
     }
 
     /// <summary>Forgets the last order, so that the next one is carried out even if it is the same.</summary>
     public void ForgetOrder() => _order = null;
 
+    /// <summary>Polls the server, and builds the report for the leader: role, end of the WAL, health, and progress of
+    /// the order.</summary>
     /// <exception cref="IOException">The state of the replica cannot be stored. Without that, nothing may be
     /// reported.</exception>
     public async Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken)
     {
         // A bug ends the daemon. Otherwise nothing would manage the replica any more.
-        if (_running.IsFaulted)
-            await _running;
+        if (_orderLoop.IsFaulted)
+            await _orderLoop;
         // The stored state is read first, because a promotion is in the progress before it is stored. Read the other
         // way round, a promotion could look like a stopped primary.
-        var before = _context.StateFile.Stored;
+        var storedBeforePoll = _context.StateFile.Stored;
         // The copy's name is read after the progress, so that the progress of replaced data is not reported under the
         // new name, nor the reverse.
-        var progress = _state.Progress;
-        var copy = _context.StateFile.Stored.Name;
+        var progress = _orderWork.ReportedProgress;
+        var copyName = _context.StateFile.Stored.Name;
         var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;
-        var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
-        await _state.PortClosed;
-        var facts = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
+        var answer = await _serverWatch.AskServerAsync(server, progress, cancellationToken);
+        await _orderWork.SwitchoverStop;
+        var facts = answer?.Facts ?? (server is { IsReady: false } ? progress.FactsWithoutSession : null);
         if (facts is { IsPrimary: false })
             await UpdatePrimaryReportAsync(cancellationToken);
         if (facts is not null)
-            _context.StateFile.StoreWalEnd(copy, facts.Known);
+            _context.StateFile.StoreWalEnd(copyName, facts.DurableWalEnd);
         var stored = _context.StateFile.Stored;
         if (facts is { IsStreaming: true })
-            _unconnectedAt = 0;
+            _notStreamingSince = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
-        else if (_unconnectedAt == 0 && !_watch.IsQueryPending)
-            _unconnectedAt = _context.Time.GetTimestamp();
+        else if (_notStreamingSince == 0 && !_serverWatch.IsQueryPending)
+            _notStreamingSince = _context.Time.GetTimestamp();
         var isPrimary = facts is { IsPrimary: true };
-        var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
+        var lacksTablespace = _tablespaceWatch.CheckForMissing(progress.InForceSince is not null || isPrimary);
         // A disk that hangs or is missing is not asked for its free space.
-        _whyDiskFull = _watch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_context.Files);
+        _whyDiskFull = _serverWatch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_context.Files);
         var report = new ReplicaReport(
             _context.Database,
             stored.Name,
             RoleOf(progress, facts),
-            EndOf(progress, facts, stored)
+            ReportedWalEnd(progress, facts, stored)
         )
         {
-            Used = stored.Name == before.Name ? before.Used : stored.Used,
+            Used = stored.Name == storedBeforePoll.Name ? storedBeforePoll.UsedPromotion : stored.UsedPromotion,
             IsStray = stored.IsStray,
             Flushed = answer?.Flushed ?? [],
         };
@@ -248,26 +252,26 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>Ends the work on the order. PostgreSQL continues to run.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _cancel.CancelAsync();
-        await _running;
+        await _cancelOrder.CancelAsync();
+        await _orderLoop;
         await _upgrader.DisposeAsync();
         // The next driver of this database may need the folder that is being removed.
         await _upkeep.Removal.Ended;
-        _cancel.Dispose();
+        _cancelOrder.Dispose();
         await _workSession.DisposeAsync();
-        await _watch.DisposeAsync();
+        await _serverWatch.DisposeAsync();
     }
 
     /// <summary>Whether the node has given up the first start of the database. It tries nothing more meanwhile, so that
     /// the log does not withdraw a database that serves.</summary>
-    private bool HasGivenUp => _hasFailedToBegin && _context.MayGiveUp();
+    private bool HasGivenUp => _hasFirstStartFailed && _context.MayGiveUp();
 
     private string? WhyHung =>
-        _watch.IsHung
+        _serverWatch.IsHung
             ? $"PostgreSQL hangs: it has not answered for {_context.HungAfter().TotalSeconds:0} s (hang_timeout)"
             : null;
 
-    private string? WhyTablespaceMissing => _state.Progress.IsRejoining ? null : _tablespace.Problem;
+    private string? WhyTablespaceMissing => _orderWork.ReportedProgress.IsRejoining ? null : _tablespaceWatch.Problem;
 
     private ReplicaProblem[] DifferencesFromPrimary(bool isFollowing)
     {
@@ -281,17 +285,20 @@ internal sealed class PostgresDriver : IReplicaDriver
     }
 
     /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
-    private WalEnd EndOf(OrderProgress progress, ServerFacts? facts, StoredReplica stored)
+    private WalEnd ReportedWalEnd(OrderProgress progress, ServerFacts? facts, StoredReplica stored)
     {
         // Without a primary, a replica shows only what it has replayed.
         var end = progress.FinalWalEnd
             ?? facts switch
             {
                 { End.Timeline: > 0 } => facts.End,
-                null => stored.Known,
-                _ => BestEffort.Read(() => TimelineFile.Corrected(_context.Files, stored.Known), stored.Known),
+                null => stored.DurableWalEnd,
+                _ => BestEffort.Read(
+                    () => TimelineFile.Corrected(_context.Files, stored.DurableWalEnd),
+                    stored.DurableWalEnd
+                ),
             };
-        return stored.Follows(progress.Loss) || stored.IsStray ? end : default;
+        return stored.IsInHistoryAfter(progress.Loss) || stored.IsStray ? end : default;
     }
 
     private ReplicaReport WithHealth(ReplicaReport report, bool isPrimary, bool lacksTablespace)
@@ -299,13 +306,13 @@ internal sealed class PostgresDriver : IReplicaDriver
         var effects = _upkeep.Effects;
         return report with
         {
-            IsUnable = _watch.IsHung || lacksTablespace || WalRoom.IsTooSmall(_context.Files, isPrimary),
+            IsUnable = _serverWatch.IsHung || lacksTablespace || WalRoom.IsTooSmall(_context.Files, isPrimary),
             LacksTablespace = lacksTablespace,
-            IsHung = _watch.IsHung,
-            IsLate = _watch.IsLate,
+            IsHung = _serverWatch.IsHung,
+            IsLate = _serverWatch.IsLate,
             IgnoresSettings =
                 effects.HasFlag(ProblemEffects.IgnoresReloads) || effects.HasFlag(ProblemEffects.RefusesLogins),
-            FailsToStart = _state.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
+            FailsToStart = _orderWork.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
             RefusesReplicas = effects.HasFlag(ProblemEffects.RefusesReplicas),
             HasAsyncCommits = isPrimary && effects.HasFlag(ProblemEffects.AsynchronousCommits),
             Settings = _upkeep.Settings,
@@ -318,12 +325,13 @@ internal sealed class PostgresDriver : IReplicaDriver
         report with
         {
             Entry = progress.Entry,
+            // The replica has stopped receiving WAL for a takeover.
             IsSilent = progress.FinalWalEnd is not null && facts is not { IsPrimary: true },
             Receipt = StreamStateOf(progress, facts),
             ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
             Replayed = facts?.Replayed ?? 0,
             DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
-            Copied = progress.IsRejoining ? (int)(100 * _state.Copied) : null,
+            Copied = progress.IsRejoining ? (int)(100 * _orderWork.BackupProgress) : null,
         };
 
     private ReplicaReport WithPrimaryFacts(ReplicaReport report, OrderProgress progress) =>
@@ -331,32 +339,38 @@ internal sealed class PostgresDriver : IReplicaDriver
         {
             IsInForce = progress.InForceSince is not null,
             InForceSince = progress.InForceSince ?? 0,
-            Stalled = _watch.Stalled,
-            Late = _watch.Late,
+            Stalled = _serverWatch.Stalled,
+            Late = _serverWatch.Late,
             UserSlots = _upkeep.Slots.Left,
             IsArchiveBehind = _upkeep.Archive.IsBehind,
         };
 
     private long? ReplicationLagOf(OrderProgress progress, ServerFacts replica) =>
-        _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, replica), replica.Replayed) is { } delay
+        _replayDelay.At(MonotonicClock.Now, PrimaryEndOf(progress, replica), replica.Replayed) is { } delay
             ? (long)delay.TotalMilliseconds / LagStepMs * LagStepMs
             : null;
 
     /// <summary>The end of the primary's WAL, for the replication lag; null: unknown. The primary's own report counts
     /// too, because a WAL receiver keeps the last end that it has seen if it hangs, and for a minute if its primary is
     /// lost.</summary>
-    private long? PrimaryEndOf(OrderProgress progress, ServerFacts replica) =>
-        replica.PrimaryEnd is not { } seen || (progress.Followed is not null && !replica.IsStreaming) ? null
-        : _lostPrimary.IsSilent ? null
-        : _primary?.End is { } reported && reported.Timeline == replica.End.Timeline ? Math.Max(seen, reported.Position)
-        : seen;
+    private long? PrimaryEndOf(OrderProgress progress, ServerFacts replica)
+    {
+        var hasLostStream = progress.FollowedPrimary is not null && !replica.IsStreaming;
+        if (replica.PrimaryEnd is not { } seenByReceiver || hasLostStream || _lostPrimary.IsUnreachable)
+            return null;
+        return _primaryReport?.End is { } reported && reported.Timeline == replica.End.Timeline
+            ? Math.Max(seenByReceiver, reported.Position)
+            : seenByReceiver;
+    }
 
     /// <summary>Updates the last known report of the primary. The first poll takes that of any primary, because it is
     /// not known yet which one the replica follows.</summary>
     private async Task UpdatePrimaryReportAsync(CancellationToken cancellationToken)
     {
         var reported = _hasSampledReplica ? [] : await _context.ReplicaReports().WaitAsync(cancellationToken);
-        _primary = _upkeep.Primary ?? reported.FirstOrDefault(report => report.Role == ReplicaRole.Primary) ?? _primary;
+        _primaryReport = _upkeep.Primary
+            ?? reported.FirstOrDefault(report => report.Role == ReplicaRole.Primary)
+            ?? _primaryReport;
         _hasSampledReplica = true;
     }
 
@@ -383,20 +397,21 @@ internal sealed class PostgresDriver : IReplicaDriver
         {
             { IsStreaming: true } => StreamState.Streaming,
             _ when progress.IsRejoining => StreamState.Lost,
-            _ when _unconnectedAt is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter =>
+            _ when _notStreamingSince is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter =>
                 StreamState.Lost,
             _ => StreamState.Waiting,
         };
 
-    private async Task RunAsync(Task former, ReplicaOrder order, CancellationToken cancellationToken)
+    /// <summary>Retries the order until it succeeds, and then runs the periodic check until the next order.</summary>
+    private async Task RunOrderLoopAsync(Task previousLoop, ReplicaOrder order, CancellationToken cancellationToken)
     {
-        await former;
+        await previousLoop;
         if (!HasGivenUp)
-            _state.LastError = null;
-        var retry = RetryInterval;
+            _orderWork.LastError = null;
+        var retryDelay = RetryInterval;
         while (!cancellationToken.IsCancellationRequested)
         {
-            var isCostly = false;
+            var hasLongWorkFailed = false;
             try
             {
                 if (!HasGivenUp || order is StopManaging)
@@ -408,14 +423,16 @@ internal sealed class PostgresDriver : IReplicaDriver
                 when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException
                 )
             {
-                _state.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
+                _orderWork.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException)
-                    Fail(e.Message);
-                isCostly = _state.IsErrorCostly = e is DatabaseException { IsCostly: true };
+                    RecordFailure(e.Message);
+                hasLongWorkFailed = _orderWork.IsErrorCostly = e is DatabaseException { IsCostly: true };
             }
-            retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
+            retryDelay = hasLongWorkFailed
+                ? TimeSpan.FromTicks(Math.Min(2 * retryDelay.Ticks, RetryIntervalMax.Ticks))
+                : RetryInterval;
             Progressed?.Invoke();
-            var pause = ReferenceEquals(_completedOrder, order) && !isCostly ? UpkeepInterval : retry;
+            var pause = ReferenceEquals(_completedOrder, order) && !hasLongWorkFailed ? UpkeepInterval : retryDelay;
             await Task.Delay(pause, _context.Time, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
         }
     }
@@ -431,7 +448,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         {
             if (endsUpgrade)
                 await _upgrader.UndoAsync();
-            await StepAsync(order, cancellationToken);
+            await RunOrderAndUpkeepAsync(order, cancellationToken);
         }
         finally
         {
@@ -440,15 +457,15 @@ internal sealed class PostgresDriver : IReplicaDriver
         await _upgrader.RemoveObsoleteAsync(order);
     }
 
-    private async Task StepAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    private async Task RunOrderAndUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         if (!ReferenceEquals(_completedOrder, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
         {
-            (_state.LastError, _hasFailedToBegin) = (whyHung, _hangWatch.MayGiveUp);
+            (_orderWork.LastError, _hasFirstStartFailed) = (whyHung, _hangWatch.MayGiveUp);
             return;
         }
         _completedOrder = order;
-        _state.LastError = null;
+        _orderWork.LastError = null;
         if (order is not (StopManaging or StayStopped))
             await _runner.RunUpkeepAsync(order, cancellationToken);
     }
@@ -462,10 +479,13 @@ internal sealed class PostgresDriver : IReplicaDriver
         return null;
     }
 
-    private void Fail(string why)
+    /// <summary>Records an error. If the first start after <c>drcm postgres init</c> keeps failing, the node gives it
+    /// up.</summary>
+    private void RecordFailure(string why)
     {
-        _state.LastError = why;
-        _firstFailure = _hangWatch.MayGiveUp ? _firstFailure ?? _context.Time.GetTimestamp() : null;
-        _hasFailedToBegin = _firstFailure is { } first && _context.Time.GetElapsedTime(first) >= _context.BeginTimeout;
+        _orderWork.LastError = why;
+        _firstStartFailingSince = _hangWatch.MayGiveUp ? _firstStartFailingSince ?? _context.Time.GetTimestamp() : null;
+        _hasFirstStartFailed =
+            _firstStartFailingSince is { } first && _context.Time.GetElapsedTime(first) >= _context.BeginTimeout;
     }
 }

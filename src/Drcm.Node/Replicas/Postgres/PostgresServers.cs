@@ -18,14 +18,14 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         DatabaseDefinition row,
         Func<bool> hasBegun,
         bool isMaintained,
-        SwitchoverHooks moves,
+        SwitchoverHooks hooks,
         Action progressed,
         CancellationToken cancellationToken
     )
     {
-        var context = await contextOf((PostgresDefinition)row, cancellationToken) with { Moves = moves };
-        var isEarly = !hasBegun();
-        if (isEarly)
+        var context = await contextOf((PostgresDefinition)row, cancellationToken) with { Hooks = hooks };
+        var isBeforeInit = !hasBegun();
+        if (isBeforeInit)
         {
             if (!isMaintained)
                 await new FormerServer(context).PutBackAsync(cancellationToken);
@@ -45,7 +45,7 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         {
             Progressed = progressed,
             IsMaintained = isMaintained,
-            IsOpenedBeforeInit = isEarly,
+            IsOpenedBeforeInit = isBeforeInit,
         };
     }
 

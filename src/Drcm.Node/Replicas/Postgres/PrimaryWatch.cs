@@ -24,11 +24,11 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     private readonly Lock _lock = new();
     private readonly PrimaryTable _table;
     private readonly Action<string> _notice;
-    private readonly CancellationTokenSource _end = new();
+    private readonly CancellationTokenSource _disposal = new();
 
     /// <summary>The watching task for each place of the table; completed: the place is free.</summary>
     private readonly Task[] _watches = [.. Enumerable.Repeat(Task.CompletedTask, PrimaryTable.Places)];
-    private bool _isEnded;
+    private bool _isDisposed;
 
     /// <param name="table">Is disposed of with the watch.</param>
     /// <param name="notice">Receives what an administrator should know.</param>
@@ -36,7 +36,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         (_table, _notice) = (table, notice);
         foreach (var place in Places.Where(place => table.ServerAt(place) != 0))
-            Begin(place);
+            StartWatching(place);
     }
 
     private static IEnumerable<int> Places => Enumerable.Range(0, PrimaryTable.Places);
@@ -45,7 +45,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         lock (_lock)
         {
-            if (_isEnded)
+            if (_isDisposed)
                 return;
             _table.LeasedUntil = PrimaryDeadline.LeasedUntil(_table.LeasedUntil, end, MonotonicClock.Now);
         }
@@ -55,21 +55,21 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         lock (_lock)
         {
-            if (_isEnded)
+            if (_isDisposed)
                 return;
             // A bug ends the daemon.
             if (_watches.FirstOrDefault(watch => watch.IsFaulted) is { } failed)
                 throw failed.Exception!;
-            var listed = Places.FirstOrDefault(place => _table.ServerAt(place) == server, -1);
-            if (listed >= 0 && !needsBacking)
-                _table.Free(listed);
-            if (listed >= 0 || !needsBacking || ProcessStat.Of(server) is not { } process)
+            var listedPlace = Places.FirstOrDefault(place => _table.ServerAt(place) == server, -1);
+            if (listedPlace >= 0 && !needsBacking)
+                _table.Free(listedPlace);
+            if (listedPlace >= 0 || !needsBacking || ProcessStat.Of(server) is not { } process)
                 return;
             // Without a free place, the next poll tries again.
-            if (Array.FindIndex(_watches, watch => watch.IsCompleted) is not (>= 0 and var free))
+            if (Array.FindIndex(_watches, watch => watch.IsCompleted) is not (>= 0 and var freePlace))
                 return;
-            _table.List(free, process, MonotonicClock.Now);
-            Begin(free);
+            _table.List(freePlace, process, MonotonicClock.Now);
+            StartWatching(freePlace);
         }
     }
 
@@ -78,17 +78,17 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         lock (_lock)
         {
-            if (_isEnded)
+            if (_isDisposed)
                 return;
-            _isEnded = true;
+            _isDisposed = true;
         }
-        await _end.CancelAsync();
+        await _disposal.CancelAsync();
         await Task.WhenAll(_watches);
         _table.Dispose();
-        _end.Dispose();
+        _disposal.Dispose();
     }
 
-    private void Begin(int place) => _watches[place] = Task.Run(() => WatchAsync(place, _end.Token));
+    private void StartWatching(int place) => _watches[place] = Task.Run(() => WatchAsync(place, _disposal.Token));
 
     /// <summary>Watches one primary until it ends or leaves the table. Never waits for the server or its
     /// disk.</summary>
@@ -96,18 +96,19 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         var (server, deadline) = (_table.ServerAt(place), PrimaryDeadline.OfDaemon());
         var probe = new CommitProbe(server);
-        var asked = Task.FromResult(false);
+        var probeResult = Task.FromResult(false);
         while (!end.IsCancellationRequested && _table.IsRunning(place))
         {
             var now = MonotonicClock.Now;
-            var leased = _table.LeasedUntil - now;
-            if (asked.IsCompleted)
+            var leaseLeft = _table.LeasedUntil - now;
+            if (probeResult.IsCompleted)
             {
-                if (await asked)
+                if (await probeResult)
                     _table.Confirm(place, now);
-                asked =
-                    leased > TimeSpan.Zero
-                        ? CloseAsync(probe)
+                // Test commits are needed only while the node has no lease.
+                probeResult =
+                    leaseLeft > TimeSpan.Zero
+                        ? CloseProbeAsync(probe)
                         : Task.Run(() => probe.IsConfirmedAsync(end), CancellationToken.None);
             }
             if (deadline.IsDue(now, _table.BackedUntil(place)) && _table.Stop(place))
@@ -120,11 +121,11 @@ internal sealed class PrimaryWatch : IPrimaryWatch
                 );
                 await UntilEndedAsync(place, end);
             }
-            await PauseAsync(leased, end);
+            await PauseAsync(leaseLeft, end);
         }
         if (!end.IsCancellationRequested)
             _table.Free(place);
-        _ = asked.ContinueWith(_ => CloseAsync(probe), TaskScheduler.Default);
+        _ = probeResult.ContinueWith(_ => CloseProbeAsync(probe), TaskScheduler.Default);
     }
 
     private async Task UntilEndedAsync(int place, CancellationToken end)
@@ -135,15 +136,15 @@ internal sealed class PrimaryWatch : IPrimaryWatch
 
     /// <summary>Closes the probe's session, which takes one of the few connections that PostgreSQL reserves for
     /// superusers.</summary>
-    private static async Task<bool> CloseAsync(CommitProbe probe)
+    private static async Task<bool> CloseProbeAsync(CommitProbe probe)
     {
         await probe.DisposeAsync();
         return false;
     }
 
-    private static async Task PauseAsync(TimeSpan leased, CancellationToken end)
+    private static async Task PauseAsync(TimeSpan leaseLeft, CancellationToken end)
     {
-        var ticks = Math.Clamp(leased.Ticks, PrimaryDeadline.ProbeInterval.Ticks, PollIntervalMax.Ticks);
+        var ticks = Math.Clamp(leaseLeft.Ticks, PrimaryDeadline.ProbeInterval.Ticks, PollIntervalMax.Ticks);
         await Task.Delay(new TimeSpan(ticks), TimeProvider.System, end)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

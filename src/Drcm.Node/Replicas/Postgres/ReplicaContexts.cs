@@ -35,10 +35,10 @@ internal sealed class ReplicaContexts(
 
     /// <summary>All nodes that were seen in the configuration. A node that has left the configuration keeps the primary
     /// until another one has it.</summary>
-    private readonly ConcurrentDictionary<NodeId, NodeDefinition> _known = [];
+    private readonly ConcurrentDictionary<NodeId, NodeDefinition> _seenNodes = [];
 
     /// <summary>The data directory of each row that was found, by the row's value.</summary>
-    private readonly ConcurrentDictionary<string, string> _found = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _dataDirectories = new(StringComparer.Ordinal);
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -70,7 +70,7 @@ internal sealed class ReplicaContexts(
     public async Task<ReplicaContext> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
     {
         var name = row.Id.Nickname;
-        var isJoining = AgreementOf(name).TakeJoin(row.Cluster);
+        var hasJoinConsent = AgreementOf(name).TakeJoin(row.Cluster);
         await new UpgradeStateFile(StateFileOf(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
@@ -79,24 +79,24 @@ internal sealed class ReplicaContexts(
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
-        _found[row.Cluster] = files.Data;
+        _dataDirectories[row.Cluster] = files.Data;
         // Kept data may be in use again, as on the way back from a major upgrade.
         Safety.Release(files.Data);
-        if (isJoining && Agreement.NameOf(files) is { } data)
+        if (hasJoinConsent && Agreement.NameOf(files) is { } data)
             AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
-        return Describe(row, files with { Time = Time });
+        return BuildContext(row, files with { Time = Time });
     }
 
     /// <summary>Connects the files of a database with the configuration and the rest of the daemon.</summary>
-    private ReplicaContext Describe(PostgresDefinition row, DatabaseFiles files)
+    private ReplicaContext BuildContext(PostgresDefinition row, DatabaseFiles files)
     {
         var name = row.Id.Nickname;
-        WantedSlots Slots() => WantedSlots.Of(Present(row), files.Version);
+        WantedSlots Slots() => WantedSlots.Of(CurrentRow(row), files.Version);
         return new ReplicaContext(
             name,
             files,
             StateFileOf(name),
-            node => AddressOf(node, Present(row), files.Port),
+            node => AddressOf(node, CurrentRow(row), files.Port),
             configured().Timing.DeadAfter,
             notice
         )
@@ -107,8 +107,8 @@ internal sealed class ReplicaContexts(
             Safety = Safety,
             OtherFolders = token => OtherFoldersAsync(row.Id, token),
             Unit = DistributionUnit.Of(row),
-            HungAfter = () => Present(row).HangTimeout,
-            Tls = () => TlsRequirement.Of(Present(row), name: ""),
+            HungAfter = () => CurrentRow(row).HangTimeout,
+            Tls = () => TlsRequirement.Of(CurrentRow(row), name: ""),
             MayGiveUp = () => MayGiveUp(name),
             ReplicaReports = () => ReplicaReports(name),
             Deleted = folder => Deleted(name, folder),
@@ -118,7 +118,7 @@ internal sealed class ReplicaContexts(
             WantedSettings = () => SharedSettings.Of(configured(), name, Slots().Settings),
             Slots = Slots,
             Clients = () => ClientAddress.Of(configured(), row.Id),
-            HasSlots = () => Present(row).SyncCopies > 1 || Slots().Logical,
+            HasSlots = () => CurrentRow(row).SyncCopies > 1 || Slots().Logical,
         };
     }
 
@@ -134,7 +134,7 @@ internal sealed class ReplicaContexts(
                 why => notice($"the status does not name the folders in {record} yet: {why}")
             );
         }
-        Safety.InUse.Add(path => KeptData.WhyNeeded(Safety, LiveData(), path));
+        Safety.InUse.Add(path => KeptData.WhyNeeded(Safety, LiveDataDirectories(), path));
         Safety.Deleted += (subject, path) =>
         {
             if (ResourceId.TryParse(subject, out var id) && id.Kind == ResourceKind.Postgres)
@@ -144,19 +144,19 @@ internal sealed class ReplicaContexts(
 
     public Agreement AgreementOf(string database) => new(PathOf(database), Time);
 
-    private IEnumerable<string> LiveData() =>
+    private IEnumerable<string> LiveDataDirectories() =>
         configured()
             .Resources.OfType<PostgresDefinition>()
-            .Select(row => _found.GetValueOrDefault(row.Cluster))
+            .Select(row => _dataDirectories.GetValueOrDefault(row.Cluster))
             .OfType<string>();
 
     /// <summary>The folders of the other databases and replicated directories in cm.cfg. Rows that do not list this
     /// node count too: the administrator may run them here without drcm.</summary>
-    private async Task<string[]> OtherFoldersAsync(ResourceId own, CancellationToken cancellationToken)
+    private async Task<string[]> OtherFoldersAsync(ResourceId database, CancellationToken cancellationToken)
     {
         var definition = configured();
         List<string> folders = [.. definition.Replications.Select(row => row.Directory)];
-        foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != own))
+        foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != database))
         {
             if (await _search.DataOfAsync(row.Cluster, cancellationToken) is { } data)
                 folders.Add(data);
@@ -164,7 +164,7 @@ internal sealed class ReplicaContexts(
         return [.. folders];
     }
 
-    private PostgresDefinition Present(PostgresDefinition row) =>
+    private PostgresDefinition CurrentRow(PostgresDefinition row) =>
         configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row;
 
     /// <summary>The address of a node's server. All replicas of a database have the same port, because clients reach
@@ -172,10 +172,10 @@ internal sealed class ReplicaContexts(
     private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
     {
         foreach (var known in configured().Nodes)
-            _known[known.Id] = known;
-        if (!_known.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former)
-            _known[node] = former;
-        return _known.TryGetValue(node, out var host)
+            _seenNodes[known.Id] = known;
+        if (!_seenNodes.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former)
+            _seenNodes[node] = former;
+        return _seenNodes.TryGetValue(node, out var host)
             ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
             {
                 Tls = TlsRequirement.Of(row, host.Hostname),

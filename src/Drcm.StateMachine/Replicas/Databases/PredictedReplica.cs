@@ -15,26 +15,26 @@ public static class PredictedReplica
     /// <summary>Like <see cref="After"/>, for a report of a running cluster: the primary and the target of a switchover
     /// count as having all WAL. A switchover waits for that, whatever lag the target last reported. The primary's last
     /// report may be older than those of its replicas.</summary>
-    public static ReplicaReport AfterCatchingUp(ReplicaReport own, DatabaseState? database, NodeId node)
+    public static ReplicaReport AfterCatchingUp(ReplicaReport report, DatabaseState? database, NodeId node)
     {
-        var after = After(own, database, node);
-        var hasAll = database?.Move?.Node == node || (!own.IsSilent && database?.Last.Copy == own.Copy);
-        if (!after.IsSilent || !hasAll)
+        var after = After(report, database, node);
+        var hasAllWal = database?.Move?.Node == node || (!report.IsSilent && database?.Last.Copy == report.Copy);
+        if (!after.IsSilent || !hasAllWal)
             return after;
-        var end = Newest(after.End, database!.Last.From);
+        var end = EndAfterPromotion(after.End, database!.Last.From);
         return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };
     }
 
     /// <summary>The report of the replica after it has carried out its order.</summary>
-    /// <param name="own">Its last report.</param>
-    public static ReplicaReport After(ReplicaReport own, DatabaseState? database, NodeId node)
+    /// <param name="report">Its last report.</param>
+    public static ReplicaReport After(ReplicaReport report, DatabaseState? database, NodeId node)
     {
-        var order = ReplicaOrders.Of(database, node, own);
+        var order = ReplicaOrders.Of(database, node, report);
         if (order is Promote)
-            return After(own with { Used = order.Entry, Role = ReplicaRole.Primary }, database, node);
+            return After(report with { Used = order.Entry, Role = ReplicaRole.Primary }, database, node);
         if (order is DemoteForSwitchover)
-            return After(own with { Role = ReplicaRole.Standby }, database, node);
-        own = own with
+            return After(report with { Role = ReplicaRole.Standby }, database, node);
+        report = report with
         {
             Entry = order.Entry,
             Role = order switch
@@ -43,19 +43,24 @@ public static class PredictedReplica
                 StayStopped => ReplicaRole.Down,
                 _ => ReplicaRole.Standby,
             },
-            IsSilent = order is DetachReplica && own.Copied is null,
+            IsSilent = order is DetachReplica && report.Copied is null,
             Receipt =
-                own.Copied is not null ? StreamState.Lost
+                report.Copied is not null ? StreamState.Lost
                 : order is Follow ? StreamState.Streaming
                 : StreamState.Waiting,
             IsInForce = order is Serve,
-            IsArchiveBehind = own.IsArchiveBehind && order is Serve,
+            IsArchiveBehind = report.IsArchiveBehind && order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Members] : [],
         };
-        return order is Serve or Follow ? own with { End = Newest(own.End, database!.Last.From) } : own;
+        return order is Serve or Follow
+            ? report with
+            {
+                End = EndAfterPromotion(report.End, database!.Last.From),
+            }
+            : report;
     }
 
     /// <summary>The end of the WAL after a promotion, which begins a new timeline.</summary>
-    private static WalEnd Newest(WalEnd own, WalEnd fork) =>
-        own.Timeline > fork.Timeline ? own : fork with { Timeline = fork.Timeline + 1 };
+    private static WalEnd EndAfterPromotion(WalEnd end, WalEnd fork) =>
+        end.Timeline > fork.Timeline ? end : fork with { Timeline = fork.Timeline + 1 };
 }

@@ -19,8 +19,8 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <summary>Consecutive polls without an answer after which the former answer no longer counts.</summary>
     private const int SilentPolls = 2;
 
-    private int _frozenFor;
-    private int _silentFor;
+    private int _frozenPolls;
+    private int _unansweredPolls;
 
     /// <summary>The resource was down, and has had neither a disk nor a peer since.</summary>
     private bool _isComingUp;
@@ -59,96 +59,104 @@ public sealed class DiskWatch(NodeId self, string disk)
             state.Definition is { } definition && Topology.Of(definition).SlotOf(id) is { } topology
                 ? [.. topology.Candidates.Select(c => definition.Nodes[c]).Where(n => n.Id != self)]
                 : [];
-        _silentFor = seen == DrbdState.Silent ? _silentFor + 1 : 0;
+        _unansweredPolls = seen == DrbdState.Silent ? _unansweredPolls + 1 : 0;
         if (seen is not { Disk: "" })
             Seen = seen;
         Fault =
-            _silentFor >= SilentPolls
+            _unansweredPolls >= SilentPolls
                 ? $"DRBD does not answer about {disk}; see what the kernel says: dmesg"
-                : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(IsOut));
+                : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(IsDownOrOutdated));
         // While DRBD is busy, it may name the resource without its disk. The former poll is older than the log, so it
         // proves nothing.
         if (seen is { Disk: "" })
             return [];
         _isComingUp = seen is null || (_isComingUp && seen is { Disk: "Diskless", IsConnected: false });
         if (seen is not { IsFrozen: true } || slot?.IsPlacedOn(self) != true)
-            _frozenFor = 0;
-        else if (_frozenFor == 0)
-            (_frozenFor, _frozenAt) = (1, state.Version);
+            _frozenPolls = 0;
+        else if (_frozenPolls == 0)
+            (_frozenPolls, _frozenAt) = (1, state.Version);
         else if (isDue)
-            _frozenFor++;
-        if (_frozenFor > 0 && others.IsEmpty)
+            _frozenPolls++;
+        if (_frozenPolls > 0 && others.IsEmpty)
             Fault = CopyFault.WithoutPeer(disk);
         if (seen is null || slot is null)
             return [];
-        var poll = new OwnDisk(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
+        var poll = new DiskPoll(slot, state.Disks.GetValueOrDefault(disk) ?? new DiskState(disk), seen, others);
         if (slot.Owner != self)
             return
             [
-                .. Current(poll),
-                .. isLeading ? Lost(poll) : [],
-                .. state.Level >= FeatureLevel.Fourth ? BesideOwner(poll) : [],
+                .. ReportCurrentCopies(poll),
+                .. isLeading ? ReportLostOwner(poll) : [],
+                .. state.Level >= FeatureLevel.Fourth ? ReportLocalCopyBehind(poll) : [],
             ];
-        return [.. Thaw(poll), .. seen.IsPrimary ? Current(poll) : [], .. Behind(poll, state.Level)];
+        return
+        [
+            .. ReplaceDeadHandler(poll),
+            .. seen.IsPrimary ? ReportCurrentCopies(poll) : [],
+            .. ReportCopiesBehind(poll, state.Level),
+        ];
 
         // StandAlone is no fault if all other nodes are down or outdated. Outdated ones count only while the file
         // system has no owner: an owner still reports the fault, which does not take the file system from it.
-        bool IsOut(NodeDefinition other) =>
+        bool IsDownOrOutdated(NodeDefinition other) =>
             state.Nodes.GetValueOrDefault(other.Id)?.Status == NodeStatus.Down
             || (slot?.IsPlaced == false && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other.Id) == true);
     }
 
     /// <summary>Reports outdated copies that are up to date again. A host knows whether its peer has what it has
     /// written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>
-    private IEnumerable<ReportDisk> Current(OwnDisk poll)
+    private IEnumerable<ReportDisk> ReportCurrentCopies(DiskPoll poll)
     {
-        var (known, seen) = (poll.Known, poll.Seen);
-        var isWriter = poll.Slot.Owner == self && seen.IsPrimary;
+        var (logged, seen) = (poll.Logged, poll.Seen);
+        var isWritingOwner = poll.Slot.Owner == self && seen.IsPrimary;
         // An owner that was assigned before DoubtAt may have been replaced in entries that this log lacks.
         if (
-            isWriter
+            isWritingOwner
             && seen.Disk == DrbdState.UpToDate
-            && poll.Slot.Token > known.DoubtAt
-            && known.IsSeenOutdated(self)
+            && poll.Slot.Token > logged.DoubtAt
+            && logged.IsSeenOutdated(self)
         )
-            yield return Report(poll, DiskNews.Current, self, known.Outdated[self]);
+            yield return Report(poll, DiskNews.Current, self, logged.Outdated[self]);
         // Without a disk of its own, DRBD has not compared the copies. With more than two, a third host may have
         // written.
-        if (seen.Disk is not (DrbdState.UpToDate or DrbdState.Inconsistent) || !(isWriter || poll.Others.Length == 1))
+        if (
+            seen.Disk is not (DrbdState.UpToDate or DrbdState.Inconsistent)
+            || !(isWritingOwner || poll.Others.Length == 1)
+        )
             yield break;
         foreach (var node in poll.Others)
         {
-            if (known.Outdated.TryGetValue(node.Id, out var at) && PeerOf(seen, node) is { IsCurrent: true })
+            if (logged.Outdated.TryGetValue(node.Id, out var at) && PeerOf(seen, node) is { IsCurrent: true })
                 yield return Report(poll, DiskNews.Current, node.Id, at);
         }
     }
 
     /// <summary>On the owner: reports copies that miss writes. DRBD calls no handler when a disk detaches, or when a
     /// secondary stops in order.</summary>
-    private IEnumerable<ReportDisk> Behind(OwnDisk poll, int level)
+    private IEnumerable<ReportDisk> ReportCopiesBehind(DiskPoll poll, int level)
     {
-        var (known, seen, token) = (poll.Known, poll.Seen, poll.Slot.Token);
-        var isNew = level >= FeatureLevel.Fourth;
-        if (isNew && !_isComingUp && DrbdState.MissesWrites(seen.Disk) && !known.IsSeenOutdated(self))
+        var (logged, seen, token) = (poll.Logged, poll.Seen, poll.Slot.Token);
+        var supportsBehindReports = level >= FeatureLevel.Fourth;
+        if (supportsBehindReports && !_isComingUp && DrbdState.MissesWrites(seen.Disk) && !logged.IsSeenOutdated(self))
             yield return Report(poll, DiskNews.Behind, self, token);
         var writesAlone = seen is { IsPrimary: true, IsFrozen: false, Disk: DrbdState.UpToDate };
         foreach (var node in poll.Others)
         {
             if (
-                !known.Outdated.ContainsKey(node.Id)
+                !logged.Outdated.ContainsKey(node.Id)
                 && PeerOf(seen, node) is { } peer
                 && (DrbdState.MissesWrites(peer.Disk) || (writesAlone && !peer.IsConnected))
             )
-                yield return Report(poll, isNew ? DiskNews.Behind : DiskNews.Outdated, node.Id, token);
+                yield return Report(poll, supportsBehindReports ? DiskNews.Behind : DiskNews.Outdated, node.Id, token);
         }
     }
 
     /// <summary>On a secondary: reports that its own copy misses writes. The owner reports the same, unless its daemon
     /// or its poll is late.</summary>
-    private ImmutableArray<ReportDisk> BesideOwner(OwnDisk poll) =>
+    private ImmutableArray<ReportDisk> ReportLocalCopyBehind(DiskPoll poll) =>
         poll is { Slot.Phase: SlotPhase.Started, Seen.IsConnected: true }
         && DrbdState.MissesWrites(poll.Seen.Disk)
-        && !poll.Known.Outdated.ContainsKey(self)
+        && !poll.Logged.Outdated.ContainsKey(self)
             ? [Report(poll, DiskNews.Behind, self, poll.Slot.Token)]
             : [];
 
@@ -156,16 +164,16 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <see cref="MayResumeWrites"/>. The kernel calls its handler once. If that was killed, the writes would stay
     /// frozen. Only an entry from after the freeze counts: this node may have had an earlier mark cleared, in an entry
     /// that it has not applied yet.</summary>
-    private ImmutableArray<ReportDisk> Thaw(OwnDisk poll)
+    private ImmutableArray<ReportDisk> ReplaceDeadHandler(DiskPoll poll)
     {
-        if (_frozenFor < HandlerPolls || poll.Others is not [var peer] || poll.Known.Outdated.ContainsKey(self))
+        if (_frozenPolls < HandlerPolls || poll.Others is not [var peer] || poll.Logged.Outdated.ContainsKey(self))
             return [];
-        MayResumeWrites = poll.Known.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
+        MayResumeWrites = poll.Logged.Outdated.GetValueOrDefault(peer.Id) > _frozenAt;
         return MayResumeWrites ? [] : [Report(poll, DiskNews.Outdated, peer.Id, poll.Slot.Token)];
     }
 
     /// <summary>Reports that DRBD has lost its connection to the owner.</summary>
-    private ImmutableArray<ReportDisk> Lost(OwnDisk poll) =>
+    private ImmutableArray<ReportDisk> ReportLostOwner(DiskPoll poll) =>
         poll
             is {
                 Seen: { IsWhole: true, Peers: [{ Connection: "Connecting" or "Unconnected" }] },
@@ -174,7 +182,7 @@ public sealed class DiskWatch(NodeId self, string disk)
             ? [Report(poll, DiskNews.Lost, owner, poll.Slot.Token)]
             : [];
 
-    private ReportDisk Report(OwnDisk poll, DiskNews news, NodeId node, LogIndex at) =>
+    private ReportDisk Report(DiskPoll poll, DiskNews news, NodeId node, LogIndex at) =>
         new(news, disk, node, poll.Slot.Id, at);
 
     private static DrbdPeer? PeerOf(DrbdState seen, NodeDefinition node) =>
@@ -185,11 +193,11 @@ public sealed class DiskWatch(NodeId self, string disk)
                 .Select(p => (DrbdPeer?)p)
                 .FirstOrDefault();
 
-    /// <summary>One poll: the disk according to the log (<c>Known</c>) and to DRBD (<c>Seen</c>).</summary>
+    /// <summary>One poll: the disk according to the log (<c>Logged</c>) and to DRBD (<c>Seen</c>).</summary>
     /// <param name="Others">The other nodes that are listed for the file system.</param>
-    private sealed record OwnDisk(
+    private sealed record DiskPoll(
         SlotState Slot,
-        DiskState Known,
+        DiskState Logged,
         DrbdState Seen,
         ImmutableArray<NodeDefinition> Others
     );

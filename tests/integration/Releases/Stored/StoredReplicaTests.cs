@@ -33,7 +33,7 @@ public sealed class StoredReplicaTests : IDisposable
             var memory = new ReplicaStateFile(PathOf(node, "shop"), new NodeId(node)).Stored;
 
             Assert.Equal((copies[node], false, false), (memory.Name, memory.IsStray, memory.HasRunByHand));
-            Assert.Equal(node != "n3", memory.Used > LogIndex.None);
+            Assert.Equal(node != "n3", memory.UsedPromotion > LogIndex.None);
         }
     }
 

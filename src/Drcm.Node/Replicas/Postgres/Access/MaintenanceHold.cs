@@ -23,14 +23,14 @@ internal sealed class MaintenanceHold
     }
 
     /// <exception cref="DatabaseException">Maintenance forbids the start.</exception>
-    public void RefuseStart()
+    public void ThrowIfStartForbidden()
     {
         if (IsOn && !MayStart)
             throw new DatabaseException("PostgreSQL is stopped, and stays so until the maintenance ends");
     }
 
     /// <exception cref="DatabaseException">The database is in maintenance.</exception>
-    public void RefuseChange()
+    public void ThrowIfOn()
     {
         if (IsOn)
             throw new DatabaseException("PostgreSQL or its data need a repair, which waits until the maintenance ends");

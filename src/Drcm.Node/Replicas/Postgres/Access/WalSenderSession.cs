@@ -25,7 +25,7 @@ internal sealed class WalSenderSession : ISqlSession
 
     /// <summary>Opens an ordinary session, or falls back to a WAL sender if the primary has too many clients.</summary>
     /// <exception cref="DatabaseException">The primary refuses for another reason, or does not answer.</exception>
-    public static async Task<ISqlSession> OpenIfFullAsync(
+    public static async Task<ISqlSession> OpenOrFallBackAsync(
         PrimaryAddress primary,
         DatabaseFiles files,
         CancellationToken cancellationToken

@@ -13,8 +13,8 @@ internal sealed record Agreed(string Data, string Who, bool IsForReinit = false)
 /// <summary>Stores in drcm's state directory (the spool) an operator's consent to replace an unrelated database with a
 /// base backup of the primary. Without it, the node leaves that database alone and gets no replica. The consent covers
 /// only the data that the operator was asked about.</summary>
-/// <param name="memory">Path of the <see cref="ReplicaStateFile"/>.</param>
-internal sealed class Agreement(string memory, TimeProvider time)
+/// <param name="stateFilePath">Path of the <see cref="ReplicaStateFile"/>.</param>
+internal sealed class Agreement(string stateFilePath, TimeProvider time)
 {
     private const string Reinit = "reinit";
     private const int NameChars = 16;
@@ -23,8 +23,8 @@ internal sealed class Agreement(string memory, TimeProvider time)
     /// it by then.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromDays(1);
 
-    private readonly string _path = $"{memory}@agreed";
-    private readonly string _joinPath = memory + JoinAgreement.Ending;
+    private readonly string _path = $"{stateFilePath}@agreed";
+    private readonly string _joinPath = stateFilePath + JoinAgreement.Ending;
 
     /// <summary>Returns a fingerprint of the data in a directory. Clones have the same system identifier, and a cluster
     /// can get further databases, so the fingerprint also depends on the folder and on its databases.</summary>
@@ -41,7 +41,7 @@ internal sealed class Agreement(string memory, TimeProvider time)
 
     /// <returns>Null: nobody has agreed to the replacement of these data.</returns>
     public Agreed? For(string data) =>
-        FreshText(_path).Split('\n') is [var agreed, var who, var use, ..] && agreed == data
+        ReadIfNotExpired(_path).Split('\n') is [var agreed, var who, var use, ..] && agreed == data
             ? new(data, who, use == Reinit)
             : null;
 
@@ -60,12 +60,12 @@ internal sealed class Agreement(string memory, TimeProvider time)
     /// <exception cref="IOException">The spool cannot be written.</exception>
     public bool TakeJoin(string cluster)
     {
-        var isAgreed = FreshText(_joinPath).TrimEnd('\n') == cluster;
+        var isAgreed = ReadIfNotExpired(_joinPath).TrimEnd('\n') == cluster;
         File.Delete(_joinPath);
         return isAgreed;
     }
 
-    private string FreshText(string path) =>
+    private string ReadIfNotExpired(string path) =>
         time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < AgeMax
             ? BestEffort.Read(() => File.ReadAllText(path), "")
             : "";

@@ -38,20 +38,20 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     )
     {
         RemoveOld();
-        var spaces = await CheckAsync(primary, cancellationToken);
+        var tablespaces = await CheckAsync(primary, cancellationToken);
         // Somebody may have removed the data directory, and the swap needs one.
         _files.Owner.MakeFolder(_files.Data);
-        var ending = New + SiblingFolders.Timestamp(context.Time);
-        var wal = WalDisk.Of(_files) is { } disk ? context.Folders.Make(disk.Beside(ending)) : null;
-        var data = context.Folders.Make(SiblingFolders.Of(_files, ending));
-        string[] folders =
+        var suffix = New + SiblingFolders.Timestamp(context.Time);
+        var wal = WalDisk.Of(_files) is { } walDisk ? context.Folders.Make(walDisk.Beside(suffix)) : null;
+        var data = context.Folders.Make(SiblingFolders.Of(_files, suffix));
+        string[] tablespaceFolders =
         [
-            .. spaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}")),
+            .. tablespaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{suffix}")),
         ];
         // drcm deletes only folders whose recorded path and inode still match. The WAL and tablespace folders are
         // recorded as parts of the new data, so they cannot be deleted once the swap has moved those.
-        context.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
-        string[] words =
+        context.Folders.Record(data, until: null, wal is null ? tablespaceFolders : [wal, .. tablespaceFolders]);
+        string[] arguments =
         [
             "-D",
             data,
@@ -65,13 +65,15 @@ internal sealed partial class BaseBackup(ReplicaContext context)
             "stream",
             "--progress",
             .. wal is null ? (string[])[] : ["--waldir", wal],
-            .. spaces.Zip(folders, (space, to) => $"--tablespace-mapping={Escaped(space.Location)}={Escaped(to)}"),
+            .. tablespaces.Zip(tablespaceFolders, (space, to) =>
+                $"--tablespace-mapping={Escaped(space.Location)}={Escaped(to)}"
+            ),
         ];
         try
         {
             _ = await new DatabasePrograms(_files).RunAsync(
                 "pg_basebackup",
-                words,
+                arguments,
                 Timeout,
                 cancellationToken,
                 text => ReportProgress(text, progress),
@@ -90,24 +92,28 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
     public async Task UseAsync((string Data, string? Wal) copied, FormerData former)
     {
-        var ending = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
-        var (disk, folder) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, ending)));
+        var suffix = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
+        var (walDisk, formerFolder) = (WalDisk.Of(_files), SiblingFolders.Unused(SiblingFolders.Of(_files, suffix)));
         // The administrator's files stay in the former data if they cannot be moved, or are in the WAL folder.
-        var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.UserFile : null);
-        if (left is not null && former.Fate != DataFate.SetAside)
-            former = FormerData.Kept($"they contain {Path.GetFileName(left)}, which is not PostgreSQL's");
+        var unsavedUserFile = _settings.Save().FirstOrDefault()
+            ?? (walDisk is { IsMountPoint: false } ? walDisk.UserFile : null);
+        if (unsavedUserFile is not null && former.Fate != DataFate.SetAside)
+            former = FormerData.Kept($"they contain {Path.GetFileName(unsavedUserFile)}, which is not PostgreSQL's");
         if (former.Fate == DataFate.Older)
             context.Safety.Verified(context.Subject, _files.Data, former.Why);
         // The mode of the directory tells PostgreSQL whether the group may read its files.
         _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
         await SiblingFolders.SwapAsync(_files.Owner, _files.Data, copied.Data);
-        SiblingFolders.MoveOwned(_files.Owner, copied.Data, folder);
-        var wal = copied.Wal is null || disk is null ? null : await disk.ExchangeAsync(copied.Wal, folder, ending);
+        SiblingFolders.MoveOwned(_files.Owner, copied.Data, formerFolder);
+        var wal =
+            copied.Wal is null || walDisk is null
+                ? null
+                : await walDisk.ExchangeAsync(copied.Wal, formerFolder, suffix);
         _settings.Restore();
-        var spaces = KeptTablespaces.SetAside(_files, folder, ending, why =>
-            context.Notice($"{context.Database}: a tablespace of {folder} stays until you delete it, in {why}")
+        var tablespaces = KeptTablespaces.SetAside(_files, formerFolder, suffix, why =>
+            context.Notice($"{context.Database}: a tablespace of {formerFolder} stays until you delete it, in {why}")
         );
-        KeptData.Keep(context, folder, former, wal is null ? spaces : [wal, .. spaces]);
+        KeptData.Keep(context, formerFolder, former, wal is null ? tablespaces : [wal, .. tablespaces]);
     }
 
     /// <summary>Removes former data that are not kept, and what an interrupted base backup has left.</summary>
@@ -117,15 +123,15 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     /// <returns>The tablespaces of the primary.</returns>
     private async Task<Tablespace[]> CheckAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await WalSenderSession.OpenIfFullAsync(primary, _files, cancellationToken);
+        await using var session = await WalSenderSession.OpenOrFallBackAsync(primary, _files, cancellationToken);
         var facts = (await session.AskAsync(SizeQuery, cancellationToken))[0];
         if (facts[1] == "t")
             throw new DatabaseException("the primary is not ready yet");
-        var spaces = await Tablespace.OfAsync(session, cancellationToken);
+        var tablespaces = await Tablespace.OfAsync(session, cancellationToken);
         var bytes = long.Parse(facts[0]!, CultureInfo.InvariantCulture);
-        return (WhyNotExchangeable(_files) ?? Tablespace.WhyNotCopied(spaces, _files, bytes)) is { } why
+        return (WhyNotExchangeable(_files) ?? Tablespace.WhyNotCopied(tablespaces, _files, bytes)) is { } why
             ? throw new DatabaseException(why)
-            : spaces;
+            : tablespaces;
     }
 
     private static string Escaped(string path) => path.Replace("=", "\\=", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 {
     private const string Ending = "drcm-settings";
 
-    private readonly UserFiles _entries = new(files);
+    private readonly UserFiles _userFiles = new(files);
 
     /// <summary>A replacement of the data has begun and not ended.</summary>
     public bool AreSaved => Directory.Exists(SavedIn(Folder)) || IsInterruptedAtFormat3;
@@ -46,11 +46,11 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
         if (!Directory.Exists(folder))
             _ = folders.Make(folder);
         // The folder "saved" marks the data as damaged, so it gets that name only after the small files are copied.
-        var target = Directory.Exists(saved) ? saved : NewIn(folder);
-        var left = files.Owner.Read<string[]>(() =>
+        var target = Directory.Exists(saved) ? saved : UniquePathIn(folder);
+        var unsaved = files.Owner.Read<string[]>(() =>
         {
             Directory.CreateDirectory(target);
-            var entries = _entries.All.Where(e => !Exists(Path.Combine(target, e.Name))).ToLookup(_entries.IsSmall);
+            var entries = _userFiles.All.Where(e => !Exists(Path.Combine(target, e.Name))).ToLookup(_userFiles.IsSmall);
             foreach (var entry in entries[true])
                 Copy(entry, Path.Combine(target, entry.Name), folder);
             if (target != saved)
@@ -60,7 +60,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
         var aside = $"{Format3Folder}-{SiblingFolders.Timestamp(files.Time)}";
         if (IsInterruptedAtFormat3)
             SiblingFolders.MoveOwned(files.Owner, Format3Folder, SiblingFolders.Unused(aside));
-        return left;
+        return unsaved;
     }
 
     /// <summary>Puts the saved files back into the data directory, if there are any.</summary>
@@ -79,11 +79,11 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             {
                 var place = Path.Combine(files.Data, entry.Name);
                 if (Exists(place))
-                    SiblingFolders.Move(place, NewIn(work));
+                    SiblingFolders.Move(place, UniquePathIn(work));
                 if (!SiblingFolders.TryMove(entry.FullName, place))
                     Copy(entry, place, work);
             }
-            SiblingFolders.Move(saved, NewIn(folder));
+            SiblingFolders.Move(saved, UniquePathIn(folder));
         });
         folders.Remove(f => f.Path == folder || f.Path == work);
     }
@@ -94,7 +94,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 
     private static string SavedIn(string folder) => Path.Combine(folder, "saved");
 
-    private static string NewIn(string folder) => Path.Combine(folder, $"{Guid.NewGuid():N}");
+    private static string UniquePathIn(string folder) => Path.Combine(folder, $"{Guid.NewGuid():N}");
 
     private static bool Exists(string path) => FileFacts.Of(path, followsLink: false) is not null;
 
@@ -103,7 +103,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
         var to = Path.Combine(SavedIn(folder), entry.Name);
         return SiblingFolders.TryMove(entry.FullName, to)
             || (
-                _entries.CanCopy(entry)
+                _userFiles.CanCopy(entry)
                 && UserFiles.BytesOf(entry) < new DriveInfo(folder).AvailableFreeSpace
                 && BestEffort.Do(() => Copy(entry, to, folder))
             );
@@ -112,7 +112,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     /// <param name="work">The folder that holds the duplicate until it is complete.</param>
     private static void Copy(FileSystemInfo entry, string to, string work)
     {
-        var part = NewIn(work);
+        var part = UniquePathIn(work);
         UserFiles.Copy(entry, part);
         SiblingFolders.Move(part, to);
     }

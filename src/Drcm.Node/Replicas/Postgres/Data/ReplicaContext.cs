@@ -68,7 +68,7 @@ internal sealed record ReplicaContext(
     public Func<SharedSettings> WantedSettings { get; init; } = () => SharedSettings.None;
 
     /// <summary>The commands that run before and after a switchover; null: none.</summary>
-    public SwitchoverHooks? Moves { get; init; }
+    public SwitchoverHooks? Hooks { get; init; }
 
     /// <summary>The TLS that cm.cfg demands now, without the name of a host; null: none.</summary>
     public Func<TlsRequirement?> Tls { get; init; } = () => null;

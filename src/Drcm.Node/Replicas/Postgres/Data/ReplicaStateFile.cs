@@ -10,11 +10,12 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// of their copies, so a renamed copy is no longer trusted to have the commits that it has confirmed. The numbered
 /// rules are in docs/internals/postgres.md.</remarks>
 /// <param name="Name">The name of its copy of the data, which no other copy ever had.</param>
-/// <param name="Used">The newest promotion that it has used. Each allows one start as a primary (rule 1).</param>
+/// <param name="UsedPromotion">The newest promotion that it has used. Each allows one start as a primary (rule
+/// 1).</param>
 /// <param name="Loss">Key of the newest <see cref="DatabaseState.Loss"/> that its data follow; empty: none.</param>
-/// <param name="Known">End of a WAL record that it had on its disk. Data that lack this WAL were restored, and get a
-/// new name (rule 7).</param>
-internal sealed record StoredReplica(string Name, LogIndex Used, WalEnd Known, string Loss = "")
+/// <param name="DurableWalEnd">End of a WAL record that it had on its disk. Data that lack this WAL were restored, and
+/// get a new name (rule 7).</param>
+internal sealed record StoredReplica(string Name, LogIndex UsedPromotion, WalEnd DurableWalEnd, string Loss = "")
 {
     /// <summary>The value of <see cref="Loss"/> for a stray copy.</summary>
     public const string Stray = "stray";
@@ -28,7 +29,8 @@ internal sealed record StoredReplica(string Name, LogIndex Used, WalEnd Known, s
     public bool HasRunByHand { get; init; }
 
     /// <summary>Whether the data belong to the history that counts since that loss of commits was accepted.</summary>
-    public bool Follows(Promotion? loss) => Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
+    public bool IsInHistoryAfter(Promotion? loss) =>
+        Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
 
     /// <summary>The data have a history that no promotion in the log explains (rule 9).</summary>
     public bool IsStray => Loss == Stray;
@@ -67,14 +69,15 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// disk may just not be mounted, and then the base backup would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) =>
-        File.Exists(path) && Stored.Known != default
+        File.Exists(path) && Stored.DurableWalEnd != default
             ? $"{data} {state}: mount its disk, or run drcm postgres reinit (restore, if no node has the data), "
                 + $"or remove {path} for a new copy"
             : null;
 
     /// <summary>Stores that the replica has used the promotion.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void Use(LogIndex promotion) => Change(state => state with { Used = promotion, IsPromoting = true });
+    public void BeginPromotion(LogIndex promotion) =>
+        Change(state => state with { UsedPromotion = promotion, IsPromoting = true });
 
     /// <summary>Stores that the server would start as a replica again.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
@@ -87,22 +90,22 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <param name="copy">Name of the copy when the position was read.</param>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void StoreWalEnd(string copy, WalEnd end) =>
-        Change(state => state.Name == copy && end > state.Known ? state with { Known = end } : state);
+        Change(state => state.Name == copy && end > state.DurableWalEnd ? state with { DurableWalEnd = end } : state);
 
     /// <summary>Forgets the known WAL position, after drcm has rewound the copy.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void ForgetWalEnd() => Change(state => state with { Known = default });
+    public void ForgetWalEnd() => Change(state => state with { DurableWalEnd = default });
 
     /// <summary>Gives the copy a new name, before a base backup replaces its data.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void Replace() => Change(state => NewCopy() with { Loss = state.Loss });
+    public void RenameForBaseBackup() => Change(state => NewCopy() with { Loss = state.Loss });
 
     /// <summary>A name that no copy has had.</summary>
     public string NewName() => NewCopy().Name;
 
     /// <summary>Takes the name by which the log knows restored data.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void Take(string name) => Change(_ => new StoredReplica(name, LogIndex.None, default));
+    public void AdoptName(string name) => Change(_ => new StoredReplica(name, LogIndex.None, default));
 
     /// <summary>Gives the copy a new name, and stores that its data have left the history of the log.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
@@ -120,16 +123,16 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <summary>Renames the copy if its name has special characters. PostgreSQL changes those, and then commits wait
     /// for a replica that never connects.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void TakePlainName() =>
+    public void EnsurePlainName() =>
         Change(state => ReplicaName.IsPlain(state.Name) ? state : state with { Name = NewCopy().Name });
 
     /// <summary>Resets the state, with a new name, after somebody has restored a backup of unknown age.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void ReplaceRestored() => Change(_ => NewCopy());
+    public void RenameAfterRestore() => Change(_ => NewCopy());
 
     /// <summary>Stores that the data belong to the history since that loss.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void Follow(Promotion? loss) =>
+    public void JoinHistoryAfter(Promotion? loss) =>
         Change(state =>
             loss is not null ? state with { Loss = StoredReplica.KeyOf(loss) }
             : state.IsStray ? state with { Loss = "" }
@@ -138,7 +141,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     /// <summary>Adds the suffix to the name which shows that the replica streams through a replication slot.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void TakeSlot() =>
+    public void AddSlotSuffix() =>
         Change(state =>
             ReplicaName.HasSlot(state.Name) ? state : state with { Name = state.Name + ReplicaName.WithSlot }
         );
@@ -156,9 +159,10 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     private StoredReplica Store(StoredReplica state)
     {
         var marks = (state.IsPromoting ? $" {Promoting}" : "") + (state.HasRunByHand ? $" {ByHand}" : "");
+        var walEnd = state.DurableWalEnd;
         var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{state.Name} {state.Used.Value} {state.Known.Timeline} {state.Known.Position} {state.Loss}{marks}\n"
+            $"{state.Name} {state.UsedPromotion.Value} {walEnd.Timeline} {walEnd.Position} {state.Loss}{marks}\n"
         );
         _file.Replace(Encoding.UTF8.GetBytes(text));
         return _state = state;
@@ -166,8 +170,8 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     private StoredReplica NewCopy()
     {
-        var begin = ReplicaName.PrefixFor(node);
-        return new StoredReplica($"{begin}{Guid.NewGuid():N}"[..(begin.Length + 8)], LogIndex.None, default);
+        var prefix = ReplicaName.PrefixFor(node);
+        return new StoredReplica($"{prefix}{Guid.NewGuid():N}"[..(prefix.Length + 8)], LogIndex.None, default);
     }
 
     private StoredReplica Parse(string text) =>

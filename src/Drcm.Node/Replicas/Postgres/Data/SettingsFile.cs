@@ -28,7 +28,7 @@ internal sealed class SettingsFile(string path)
     public SharedSettings Accepted => Kept.Accepted;
 
     /// <summary>The lines of the newest start by this daemon; null: there was none.</summary>
-    public SharedSettings? OfStart { get; set; }
+    public SharedSettings? AtLastStart { get; set; }
 
     /// <summary>The lines that are being tried; null: none.</summary>
     public SharedSettings? OnTrial { get; set; }
@@ -45,7 +45,7 @@ internal sealed class SettingsFile(string path)
     public void Forget()
     {
         File.Delete(path);
-        (_kept, Refused, OfStart) = (null, null, null);
+        (_kept, Refused, AtLastStart) = (null, null, null);
     }
 }
 

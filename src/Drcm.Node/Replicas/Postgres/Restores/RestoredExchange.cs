@@ -42,7 +42,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
             return;
         if (offered != name || OwnFolder.Parse(line) is not { } restored)
             return;
-        maintenance.RefuseChange();
+        maintenance.ThrowIfOn();
         var settings = new LocalSettings(_files, context.Folders);
         // After an interrupted exchange, it is not known whether the administrator's files were left in the former
         // data.
@@ -60,7 +60,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         if (Directory.Exists(restored.Path))
             Keep(restored.Path, isUnused ? FormerData.Unused : BeforeRestore);
         settings.Restore();
-        context.StateFile.Take(name);
+        context.StateFile.AdoptName(name);
         File.Delete(_path);
     }
 

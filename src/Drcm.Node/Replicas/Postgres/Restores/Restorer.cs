@@ -89,7 +89,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     {
         if (
             !File.Exists(_files.OwnSettings)
-            && context.StateFile.Stored.Known == default
+            && context.StateFile.Stored.DurableWalEnd == default
             && Agreement.NameOf(_files) is not null
         )
         {

@@ -12,9 +12,9 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <remarks>Such a replica is called closed: it is not consistent yet, or waits for the end of a transaction with over
 /// 64 subtransactions. <c>ReplicaStream</c> polls this class, and the result goes into the node's report to the
 /// leader.</remarks>
-internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own, WorkState state)
+internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer postgres, WorkState orderWork)
 {
-    private const string Question = """
+    private const string WalSenderQuery = """
         select left(pg_walfile_name(pg_current_wal_lsn()), 8), flush_lsn, replay_lsn, pg_current_wal_insert_lsn()
         from pg_stat_replication where application_name = $1 and replay_lsn is not null
         order by backend_start desc limit 1
@@ -24,30 +24,30 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
     /// replayed up to there.</summary>
     private long? _consistentAt;
 
-    private WalEnd? _received;
+    private WalEnd? _flushedWalEnd;
 
     /// <param name="session">A session on the primary.</param>
     /// <returns>The position at which the replica waits for WAL; null: it receives some.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
-    public async Task<long?> NeededAsync(ISqlSession session, CancellationToken cancellationToken)
+    public async Task<long?> FindNeededPositionAsync(ISqlSession session, CancellationToken cancellationToken)
     {
         // The primary still shows the connection from before a power cut.
         if (
             !Postmaster.Named(context.Files, "walreceiver").Any()
-            || await session.AskAsync(Question, cancellationToken, context.StateFile.Stored.Name)
+            || await session.AskAsync(WalSenderQuery, cancellationToken, context.StateFile.Stored.Name)
                 is not [[var timeline, var flushed, var replayed, var written]]
         )
         {
-            return await own.Closed.NeededAsync(cancellationToken);
+            return await postgres.ClosedServer.FindNeededPositionAsync(cancellationToken);
         }
         _consistentAt ??= WalText.Position(written);
         if (WalText.Position(replayed) >= _consistentAt)
         {
-            own.Rewound.Remove();
-            _received = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);
+            postgres.RewindMarker.Remove();
+            _flushedWalEnd = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);
         }
-        state.WaitsFor(
+        orderWork.SetWaitReason(
             "PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the "
                 + "primary delays that until it ends"
         );
@@ -57,17 +57,22 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
     /// <summary>Puts the answer since the last call into the progress, or that there was none.</summary>
     public void Report()
     {
-        var progress = state.Progress;
-        state.Progress = _received is { } end
+        var progress = orderWork.ReportedProgress;
+        orderWork.ReportedProgress = _flushedWalEnd is { } end
             ? progress with
             {
-                Closed = ServerFacts.OfClosed(end) with { IsStreaming = true },
+                FactsWithoutSession = ServerFacts.OfClosed(end) with { IsStreaming = true },
                 IsRejoining = false,
             }
             : progress with
             {
-                Closed = progress.Closed is { } former ? former with { IsStreaming = false } : null,
+                FactsWithoutSession = progress.FactsWithoutSession is { } former
+                    ? former with
+                    {
+                        IsStreaming = false,
+                    }
+                    : null,
             };
-        _received = null;
+        _flushedWalEnd = null;
     }
 }

@@ -14,10 +14,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// its timeline. A closed replica accepts no session until it gets more WAL.</remarks>
 internal sealed class FollowOrders(
     ReplicaContext context,
-    LocalSession local,
+    LocalSession localSession,
     MaintenanceHold maintenance,
-    OwnServer own,
-    WorkState state,
+    OwnServer postgres,
+    WorkState orderWork,
     DataRemoval removal
 )
 {
@@ -26,37 +26,43 @@ internal sealed class FollowOrders(
     private readonly FormerServer _formerServer = new(context);
 
     /// <summary>Decides about data that are no copy of this database.</summary>
-    public OtherDatabase OtherDatabase { get; } = new(context, state);
+    public OtherDatabase OtherDatabase { get; } = new(context, orderWork);
 
+    /// <summary>Makes the data fit for the order's primary, starts the server as its replica, and returns when it
+    /// streams.</summary>
     public async Task FollowAsync(Follow order, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);
-        var rejoin = Rejoin();
-        if (own.Server.Running is null)
-            maintenance.RefuseStart();
-        if (state.TakeReinitRequest() is { } asked)
+        var localData = LocalData();
+        if (postgres.Server.Running is null)
+            maintenance.ThrowIfStartForbidden();
+        if (orderWork.TakeReinitRequest() is { } reinitRequest)
         {
-            await ReplaceAsAskedAsync(order, asked, cancellationToken);
+            await ReinitAsync(order, reinitRequest, cancellationToken);
         }
         else
         {
             await RefuseWithoutTablespaceAsync(cancellationToken);
-            await CarryOutAsync(order, await FindFactsAsync(order, primary, cancellationToken), cancellationToken);
+            await KeepRewindOrReplaceAsync(
+                order,
+                await FindFactsAsync(order, primary, cancellationToken),
+                cancellationToken
+            );
         }
-        context.StateFile.Follow(order.Loss);
+        context.StateFile.JoinHistoryAfter(order.Loss);
         context.StateFile.SetRunByHand(false);
         // Data that were just rewound or copied have the history of the primary.
-        own.HistoryCheck.IsComparedWithPrimary |= state.Progress.IsRejoining;
+        postgres.HistoryCheck.IsComparedWithPrimary |= orderWork.ReportedProgress.IsRejoining;
         // A takeover may have started the server without sessions. Only a restart allows them again.
-        if (own.Server.Running is { IsHotStandbyOff: true })
-            await own.StopAtOnceAsync();
-        if (own.Server.Running is null)
-            await new ReplicaStream(context, own.Settings).StartAsync(primary, own.Server, cancellationToken);
+        if (postgres.Server.Running is { IsHotStandbyOff: true })
+            await postgres.StopAtOnceAsync();
+        if (postgres.Server.Running is null)
+            await new ReplicaStream(context, postgres.Settings).StartAsync(primary, postgres.Server, cancellationToken);
         maintenance.MayStart = false;
         await StreamAsync(order, cancellationToken);
         _formerServer.Forget();
-        state.ClearOrderProblems();
-        await removal.RunAsync(rejoin.Complete, cancellationToken);
+        orderWork.ClearOrderProblems();
+        await removal.RunAsync(localData.RemoveFormerData, cancellationToken);
     }
 
     /// <summary>Refuses to continue while a tablespace is missing. A replay would write into the empty mount point, and
@@ -68,31 +74,31 @@ internal sealed class FollowOrders(
         if (TablespaceLink.WhyLacking(context.Files) is null)
             return;
         // The server may be replaying a DROP TABLESPACE, so look again after a moment.
-        if (own.Server.Running is not null)
+        if (postgres.Server.Running is not null)
             await Task.Delay(TablespaceLink.DropTime, context.Time, cancellationToken);
         if (TablespaceLink.WhyLacking(context.Files) is not { } why)
             return;
         if (!maintenance.IsOn)
-            await own.StopAtOnceAsync();
+            await postgres.StopAtOnceAsync();
         throw new DatabaseException(why);
     }
 
     /// <summary>Replaces the data for <c>drcm postgres reinit</c>. There is one attempt: after a failure, the replica
     /// follows with the data that it has.</summary>
-    private async Task ReplaceAsAskedAsync(
+    private async Task ReinitAsync(
         Follow order,
-        TaskCompletionSource<string?> asked,
+        TaskCompletionSource<string?> reinitRequest,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            await CarryOutAsync(order, ReadFacts(order, ReplaceReason.Reinit), cancellationToken);
-            asked.SetResult(null);
+            await KeepRewindOrReplaceAsync(order, ReadFacts(order, ReplaceReason.Reinit), cancellationToken);
+            reinitRequest.SetResult(null);
         }
         catch (Exception e)
         {
-            asked.SetResult(e is OperationCanceledException ? WorkState.Interrupted : e.Message);
+            reinitRequest.SetResult(e is OperationCanceledException ? WorkState.ReinitInterrupted : e.Message);
             throw;
         }
     }
@@ -105,7 +111,7 @@ internal sealed class FollowOrders(
     {
         try
         {
-            return await own.DetachServerAsync(order, cancellationToken);
+            return await postgres.DetachServerAsync(order, cancellationToken);
         }
         catch (DatabaseException e) when (e.IsLockedOut && !maintenance.IsOn)
         {
@@ -118,7 +124,7 @@ internal sealed class FollowOrders(
         catch (Exception e)
             when (e is DatabaseException or IOException
                 && !maintenance.IsOn
-                && own.Server.Running is not { IsReady: true }
+                && postgres.Server.Running is not { IsReady: true }
             )
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
@@ -149,21 +155,24 @@ internal sealed class FollowOrders(
             switch (RejoinRule.Decide(order, facts).Step)
             {
                 case RejoinStep.Identify:
-                    var isReplica = await Rejoin().IsReplicaOfAsync(primary, cancellationToken);
+                    var isReplica = await LocalData().IsReplicaOfAsync(primary, cancellationToken);
                     facts = ReadFacts(order) with { IsReplicaOfPrimary = isReplica };
                     break;
                 case RejoinStep.Detach:
                     if (await DetachAsync(order, cancellationToken) is not { } end)
                         return ReadFacts(order, ReplaceReason.Unusable);
-                    if (!own.Running.IsReady)
-                        state.Progress = state.Progress with { Closed = ServerFacts.OfClosed(end) };
+                    if (!postgres.RunningOrThrow.IsReady)
+                        orderWork.ReportedProgress = orderWork.ReportedProgress with
+                        {
+                            FactsWithoutSession = ServerFacts.OfClosed(end),
+                        };
                     facts = ReadFacts(order) with { End = end };
                     break;
                 case RejoinStep.AskPrimary:
                     if (facts.IsGivenUp)
                         await ReachPrimaryAsync(primary, cancellationToken);
                     else
-                        await CompareAsync(order, facts.End!.Value, cancellationToken);
+                        await CompareHistoryAsync(order, facts.End!.Value, cancellationToken);
                     facts = ReadFacts(order) with { End = facts.End, HasAskedPrimary = true };
                     break;
                 default:
@@ -175,27 +184,27 @@ internal sealed class FollowOrders(
     /// <summary>Reads what the files and the stored state show. Asks no server.</summary>
     private RejoinFacts ReadFacts(Follow order, ReplaceReason? demand = null)
     {
-        var (data, stored) = (Rejoin(), context.StateFile.Stored);
+        var (data, stored) = (LocalData(), context.StateFile.Stored);
         var isDamaged = data.IsDamaged;
         return new RejoinFacts
         {
             Demand = demand,
             IsDamaged = isDamaged,
-            HasKnownPosition = stored.Known != default,
-            IsUnstarted = data.IsNew,
+            HasKnownPosition = stored.DurableWalEnd != default,
+            IsUnstarted = data.IsUnstarted,
             IsForeign = data.IsForeign,
-            IsRewound = own.Rewound.IsSet,
+            IsRewound = postgres.RewindMarker.IsSet,
             // An unreadable marker file of an earlier rewind must not prevent a reinit.
-            IsRewoundForOrder = demand is null && own.Rewound.IsFor(order.Entry),
+            IsRewoundForOrder = demand is null && postgres.RewindMarker.IsFor(order.Entry),
             IsGivenUp = IsGivenUp(order),
             IsStray = stored.IsStray,
-            HasRunByHand = stored.HasRunByHand || (own.HistoryCheck.HasRunByHand && !isDamaged),
-            IsComparedWithPrimary = own.HistoryCheck.IsComparedWithPrimary,
+            HasRunByHand = stored.HasRunByHand || (postgres.HistoryCheck.HasRunByHand && !isDamaged),
+            IsComparedWithPrimary = postgres.HistoryCheck.IsComparedWithPrimary,
         };
     }
 
     /// <summary>Keeps, rewinds or replaces the data, as <see cref="RejoinRule"/> decides from complete facts.</summary>
-    private async Task CarryOutAsync(Follow order, RejoinFacts facts, CancellationToken cancellationToken)
+    private async Task KeepRewindOrReplaceAsync(Follow order, RejoinFacts facts, CancellationToken cancellationToken)
     {
         switch (RejoinRule.Decide(order, facts))
         {
@@ -205,22 +214,22 @@ internal sealed class FollowOrders(
                 // The comparison is left out while the primary has too many clients and WAL senders.
                 throw new DatabaseException("the primary has too many clients to be compared with this copy");
             case { Step: RejoinStep.Restart }:
-                BeginRejoin();
-                await own.StopAtOnceAsync();
+                ReportRejoining();
+                await postgres.StopAtOnceAsync();
                 break;
-            case { Step: RejoinStep.Rewind, Former: { } former } when facts.End is { } end:
-                BeginRejoin();
+            case { Step: RejoinStep.Rewind, Former: { } formerData } when facts.End is { } end:
+                ReportRejoining();
                 var primary = context.Addresses(order.Primary);
-                if (!await Rejoin().RewindAsync(primary, order.History, end, former.Why, cancellationToken))
-                    await ReplaceAsync(order, former, cancellationToken);
+                if (!await LocalData().RewindAsync(primary, order.History, end, formerData.Why, cancellationToken))
+                    await ReplaceAsync(order, formerData, cancellationToken);
                 break;
-            case { Step: RejoinStep.Replace, Former: { } former, Reason: var reason }:
+            case { Step: RejoinStep.Replace, Former: { } formerData, Reason: var reason }:
                 if (reason == ReplaceReason.Foreign)
                     RefuseIfDataAreMissing();
                 // These data are known to be of this database, so the report need not wait for the primary's answer.
                 if (reason is ReplaceReason.StaleRewind or ReplaceReason.UnknownFork)
-                    BeginRejoin();
-                await ReplaceAsync(order, former, cancellationToken);
+                    ReportRejoining();
+                await ReplaceAsync(order, formerData, cancellationToken);
                 break;
             default:
                 throw new InvalidOperationException($"the facts are incomplete: {facts}");
@@ -235,28 +244,33 @@ internal sealed class FollowOrders(
     }
 
     /// <summary>Replaces the data with a base backup. All replacements of a replica's data come here.</summary>
-    private async Task ReplaceAsync(Follow order, FormerData former, CancellationToken cancellationToken)
+    private async Task ReplaceAsync(Follow order, FormerData formerData, CancellationToken cancellationToken)
     {
         var primary = context.Addresses(order.Primary);
-        former = await OtherDatabase.BeforeReplacingAsync(order, primary, cancellationToken) ?? former;
-        BeginRejoin();
-        await Rejoin().ReplaceAsync(primary, former, cancellationToken);
+        formerData = await OtherDatabase.BeforeReplacingAsync(order, primary, cancellationToken) ?? formerData;
+        ReportRejoining();
+        await LocalData().ReplaceAsync(primary, formerData, cancellationToken);
     }
 
     /// <summary>Compares the replica's history with the primary's. The replica stays detached until the primary has
     /// answered.</summary>
-    private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
+    private async Task CompareHistoryAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
     {
-        var server = own.Running;
+        var server = postgres.RunningOrThrow;
         while (
-            await own.HistoryCheck.WhyNotComparedAsync(order, context.Addresses(order.Primary), end, cancellationToken)
+            await postgres.HistoryCheck.WhyNotComparedAsync(
+                order,
+                context.Addresses(order.Primary),
+                end,
+                cancellationToken
+            )
                 is { } why
         )
         {
             var problem = $"the primary cannot be reached: {why}";
-            state.WaitsFor(problem);
+            orderWork.SetWaitReason(problem);
             await Task.Delay(CompareInterval, context.Time, cancellationToken);
-            if (own.Running != server)
+            if (postgres.RunningOrThrow != server)
                 throw new DatabaseException(problem);
         }
     }
@@ -265,20 +279,28 @@ internal sealed class FollowOrders(
     /// whole: an operator may need them.</summary>
     private async Task ReachPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
-        await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
+        await using var session = await WalSenderSession.OpenOrFallBackAsync(primary, context.Files, cancellationToken);
     }
 
-    private void BeginRejoin() =>
-        state.Progress = state.Progress with { Followed = null, Closed = null, IsRejoining = true };
+    private void ReportRejoining() =>
+        orderWork.ReportedProgress = orderWork.ReportedProgress with
+        {
+            FollowedPrimary = null,
+            FactsWithoutSession = null,
+            IsRejoining = true,
+        };
 
-    private ReplicaRejoin Rejoin() => new(context, own.Server, maintenance, state.Copies) { Removal = removal.Ended };
+    private ReplicaRejoin LocalData() =>
+        new(context, postgres.Server, maintenance, orderWork.RecordBackupProgress) { Removal = removal.Ended };
 
     /// <summary>Whether an operator has given up commits that this copy may have, or it has left the history. Such a
     /// copy counts in no takeover, and is replaced.</summary>
-    private bool IsGivenUp(ReplicaOrder order) =>
-        context.StateFile.Stored is var stored
-        && !stored.Follows(order.Loss)
-        && !(stored.IsStray && stored.Name == order.Chosen);
+    private bool IsGivenUp(ReplicaOrder order)
+    {
+        var stored = context.StateFile.Stored;
+        var isChosenByOperator = stored.IsStray && stored.Name == order.Chosen;
+        return !stored.IsInHistoryAfter(order.Loss) && !isChosenByOperator;
+    }
 
     /// <summary>Returns when the replica receives WAL from the primary. Address and password of the primary may have
     /// changed.</summary>
@@ -287,48 +309,70 @@ internal sealed class FollowOrders(
         while (true)
         {
             var primary = context.Addresses(order.Primary);
-            var stream = new ReplicaStream(context, own.Settings);
+            var stream = new ReplicaStream(context, postgres.Settings);
             // Forgetting the primary makes the next step write the connection's settings again.
             if (context.LacksSlot || !File.Exists(context.Files.OwnPassword))
-                state.Progress = state.Progress with { Followed = null };
-            if (state.Progress.Followed != primary)
-                await stream.ConnectAsync(primary, own.Server, cancellationToken);
-            if (await stream.OpenAsync(primary, own, state, cancellationToken))
+                orderWork.ReportedProgress = orderWork.ReportedProgress with { FollowedPrimary = null };
+            if (orderWork.ReportedProgress.FollowedPrimary != primary)
+                await stream.ConnectAsync(primary, postgres.Server, cancellationToken);
+            if (await stream.WaitUntilAcceptsSessionsAsync(primary, postgres, orderWork, cancellationToken))
             {
-                own.Rewound.Remove();
-                state.Progress = state.Progress with { Followed = primary, IsRejoining = false, Closed = null };
-                await stream.DisableArchivingAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
-                if (await stream.ReachAsync(primary, local, own.ReplayPauses, state.WaitsFor, cancellationToken))
+                postgres.RewindMarker.Remove();
+                orderWork.ReportedProgress = orderWork.ReportedProgress with
+                {
+                    FollowedPrimary = primary,
+                    IsRejoining = false,
+                    FactsWithoutSession = null,
+                };
+                await stream.DisableArchivingAsync(
+                    primary,
+                    await localSession.GetAsync(cancellationToken),
+                    cancellationToken
+                );
+                if (
+                    await stream.WaitUntilStreamingAsync(
+                        primary,
+                        localSession,
+                        postgres.ReplayPauses,
+                        orderWork.SetWaitReason,
+                        cancellationToken
+                    )
+                )
                     break;
             }
             context.Notice(
                 $"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead"
             );
-            await CarryOutAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
-            own.HistoryCheck.IsComparedWithPrimary = true;
-            await stream.StartAsync(primary, own.Server, cancellationToken);
+            await KeepRewindOrReplaceAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
+            postgres.HistoryCheck.IsComparedWithPrimary = true;
+            await stream.StartAsync(primary, postgres.Server, cancellationToken);
         }
     }
 
+    /// <summary>Stops receiving WAL, and publishes its final end, from which the leader chooses the next primary.
+    /// Incomplete or given-up data publish none.</summary>
     public async Task DetachForTakeoverAsync(DetachReplica order, CancellationToken cancellationToken)
     {
-        if (own.Server.Running is null)
-            maintenance.RefuseStart();
-        if (Rejoin().IsForeign)
+        if (postgres.Server.Running is null)
+            maintenance.ThrowIfStartForbidden();
+        if (LocalData().IsForeign)
             RefuseIfDataAreMissing();
         // Unstarted data with a stored WAL position are a backup that somebody has restored: drcm clears that position
         // before its own rewinds and base backups.
-        if (Rejoin().IsNew && context.StateFile.Stored.Known != default)
-            context.StateFile.ReplaceRestored();
-        if (
-            Rejoin() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true }
-            || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken))
-        )
-            throw new DatabaseException(OwnServer.Incomplete);
+        if (LocalData().IsUnstarted && context.StateFile.Stored.DurableWalEnd != default)
+            context.StateFile.RenameAfterRestore();
+        var isIncomplete =
+            LocalData() is { IsDamaged: true } or { IsUnstarted: true } or { IsForeign: true }
+            || (postgres.RewindMarker.IsSet && await postgres.ClosedServer.IsClosedAsync(cancellationToken));
+        if (isIncomplete)
+            throw new DatabaseException(OwnServer.IncompleteCopyMessage);
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones
         // on the same machine. This replica is needed only if that primary fails. The entry that begins the takeover
         // repeats the order, and must not end the pause.
-        if (state.Pause is { } pause && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest)
+        if (
+            orderWork.TakeoverPause is { } pause
+            && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest
+        )
             await Task.Delay(rest, context.Time, cancellationToken);
         var end = await DetachOrRestartAsync(order, cancellationToken);
         if (IsGivenUp(order))
@@ -339,19 +383,19 @@ internal sealed class FollowOrders(
                     : "an operator has given up the rows of this copy; it needs a primary to copy from"
             );
         }
-        state.Progress = state.Progress with { FinalWalEnd = end };
+        orderWork.ReportedProgress = orderWork.ReportedProgress with { FinalWalEnd = end };
     }
 
     private async Task<WalEnd> DetachOrRestartAsync(DetachReplica order, CancellationToken cancellationToken)
     {
         try
         {
-            return await own.DetachServerAsync(order, cancellationToken);
+            return await postgres.DetachServerAsync(order, cancellationToken);
         }
         catch (DatabaseException e) when (e.IsOfLostFile && !maintenance.IsOn)
         {
             context.Notice($"{context.Database}: PostgreSQL restarts, because it accepts no session: {e.Message}");
-            await own.StopAtOnceAsync();
+            await postgres.StopAtOnceAsync();
             throw;
         }
     }

@@ -48,10 +48,9 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
             return;
         var timeline = TimelineFile.Newest(context.Files);
         var stored = context.StateFile.Stored;
-        if (
-            !ParentsOf(timeline)
-                .Any(parent => Lineage.HasPromoted(order.History, stored.Name, stored.Used, timeline, parent))
-        )
+        var wasPromotedByLog = ParentsOf(timeline)
+            .Any(parent => Lineage.HasPromoted(order.History, stored.Name, stored.UsedPromotion, timeline, parent));
+        if (!wasPromotedByLog)
             MarkStray(
                 HasRunByHand
                     ? $"has run as a primary without an order of the cluster{ArchiveWarning(timeline)}"
@@ -77,9 +76,9 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckSetBack(WalEnd end)
     {
-        if (context.StateFile.Stored is not { IsStray: false, Known: var known } || end >= known)
+        if (context.StateFile.Stored is not { IsStray: false, DurableWalEnd: var known } || end >= known)
             return;
-        context.StateFile.ReplaceRestored();
+        context.StateFile.RenameAfterRestore();
         context.Notice(
             $"{context.Database}: the data of this node were set back: their WAL ends at {end}, and has reached "
                 + $"{known} before. They count as a new copy"
@@ -121,16 +120,20 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
             return;
         // After an ordinary crash, a replica may have the first pages of a record that the primary has dropped. If the
         // WAL cannot be read, keeping the data is the safe side.
-        var whole = Lineage.EndsRecord(end)
+        var lastRecordEnd = Lineage.EndsRecord(end)
             ? end
             : await Task.Run(
                 () => BestEffort.Read(() => WalReader.EndOf(context.Files, cancellationToken), end),
                 cancellationToken
             );
-        if (Lineage.SetBackTo(order.History, whole) is { } fork)
-            MarkStray($"may have acknowledged rows that the primary lacks, which was set back from {whole} to {fork}");
+        if (Lineage.SetBackTo(order.History, lastRecordEnd) is { } fork)
+            MarkStray(
+                $"may have acknowledged rows that the primary lacks, which was set back from {lastRecordEnd} to {fork}"
+            );
     }
 
+    /// <summary>Marks the copy as stray if its system identifier, timeline history or WAL contradict the primary's.
+    /// Throws instead if the primary may be the one with the wrong data.</summary>
     private async Task CompareAsync(
         ReplicaOrder order,
         PrimaryAddress primary,
@@ -138,14 +141,19 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
         CancellationToken cancellationToken
     )
     {
-        await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
-        var facts = (await session.AskAsync(PrimaryHistoryQuery, cancellationToken))[0];
-        var (own, other) = (TimelineFile.ForksOf(context.Files, end.Timeline), TimelineFile.Parse(facts[1] ?? ""));
-        var isSameSystem = facts[0] == $"{unchecked((long)Control.System)}";
-        if (!context.StateFile.Stored.IsStray && !(isSameSystem && other.AsSpan().StartsWith(own.AsSpan())))
+        await using var session = await WalSenderSession.OpenOrFallBackAsync(primary, context.Files, cancellationToken);
+        var columns = (await session.AskAsync(PrimaryHistoryQuery, cancellationToken))[0];
+        var (primarySystemId, primaryHistoryFile, primaryInsertPosition) = (columns[0], columns[1], columns[3]);
+        var isPrimaryInRecovery = columns[2] == "t";
+        var localForks = TimelineFile.ForksOf(context.Files, end.Timeline);
+        var primaryForks = TimelineFile.Parse(primaryHistoryFile ?? "");
+        var isSameSystem = primarySystemId == $"{unchecked((long)Control.System)}";
+        var primaryContinuesLocalHistory = isSameSystem && primaryForks.AsSpan().StartsWith(localForks.AsSpan());
+        if (!context.StateFile.Stored.IsStray && !primaryContinuesLocalHistory)
         {
             // Somebody may have restored a backup there. Then this copy is the one with the commits.
-            if (facts[2] == "t" || maintenance.IsOn || (isSameSystem && own.AsSpan().StartsWith(other.AsSpan())))
+            var isPrimaryOnOlderTimeline = isSameSystem && localForks.AsSpan().StartsWith(primaryForks.AsSpan());
+            if (isPrimaryInRecovery || maintenance.IsOn || isPrimaryOnOlderTimeline)
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
             MarkStray(
                 isSameSystem
@@ -157,7 +165,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
         {
             // The log does not know where the database began on this timeline. That may have been a backup from before
             // the end of this copy.
-            if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork])
+            if (primaryForks.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork])
                 throw new DatabaseException("it is not promoted yet");
             if (fork < end)
                 MarkStray("has newer rows than the data with which the database began");
@@ -166,26 +174,30 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
         }
         else if (
             !context.StateFile.Stored.IsStray
-            && long.TryParse(facts[3], out var written)
-            && await HasOwnWalAsync(written)
+            && long.TryParse(primaryInsertPosition, out var primaryWalEnd)
+            && await HasWalThatPrimaryLacksAsync(primaryWalEnd)
         )
         {
             // A server that drcm has not promoted may run on a restored backup. Then this copy has the commits.
             var reports = await context.ReplicaReports().WaitAsync(cancellationToken);
-            if (maintenance.IsOn || !reports.Any(r => r.Role == ReplicaRole.Primary && r.Used == order.Entry))
+            var hasPrimaryUsedPromotion = reports.Any(r => r.Role == ReplicaRole.Primary && r.Used == order.Entry);
+            if (maintenance.IsOn || !hasPrimaryUsedPromotion)
                 throw new DatabaseException($"the server at {primary.Host} lacks WAL that this copy has");
             // Somebody has run it as a primary and put standby.signal back. It would confirm commits that it lacks.
             MarkStray($"has WAL on timeline {end.Timeline} that the primary has not written");
         }
         IsComparedWithPrimary = true;
 
-        async Task<bool> HasOwnWalAsync(long written)
+        async Task<bool> HasWalThatPrimaryLacksAsync(long primaryWalEnd)
         {
-            if (own.Length == other.Length && end.Position > written)
+            if (localForks.Length == primaryForks.Length && end.Position > primaryWalEnd)
                 return true;
             // WAL beyond the fork was never acknowledged, and is rewound.
-            var shared = own.Length < other.Length && other[own.Length] < end ? other[own.Length] : end;
-            return await SharedWal.IsSameAsync(session, context.Files, shared, cancellationToken) == false;
+            var sharedWalEnd =
+                localForks.Length < primaryForks.Length && primaryForks[localForks.Length] < end
+                    ? primaryForks[localForks.Length]
+                    : end;
+            return await SharedWal.IsSameAsync(session, context.Files, sharedWalEnd, cancellationToken) == false;
         }
     }
 
@@ -215,7 +227,7 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
     /// <summary>A warning if that timeline has reached the WAL archive; otherwise empty. A server that was started by
     /// hand uses the administrator's <c>archive_command</c>.</summary>
     private string ArchiveWarning(int timeline) =>
-        timeline > context.StateFile.Stored.Known.Timeline
+        timeline > context.StateFile.Stored.DurableWalEnd.Timeline
         && new ArchiveQueue(context.Files).HasArchived(new WalEnd(timeline, 0))
             ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, "
                 + "and take a new backup)"

@@ -47,7 +47,7 @@ internal static class LimitLowering
             "postgres",
         ];
         // After a power cut, the missing standby.signal must not look like a start by hand.
-        stateFile.Use(stateFile.Stored.Used);
+        stateFile.BeginPromotion(stateFile.Stored.UsedPromotion);
         var output = new StringBuilder();
         try
         {

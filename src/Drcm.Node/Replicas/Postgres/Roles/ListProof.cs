@@ -25,13 +25,14 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>A commit that waits for replicas, without any change to the data.</summary>
-    private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
+    private const string TestCommit = "select pg_logical_emit_message(true, 'drcm', '')";
 
-    private const string IsWaiting = "select 1 from pg_stat_activity where pid = $1::int and wait_event = 'SyncRep'";
+    private const string WaitsForReplicasQuery =
+        "select 1 from pg_stat_activity where pid = $1::int and wait_event = 'SyncRep'";
 
     /// <summary>Finds WAL senders that have not read the list yet, by their priority: 0 outside the list, 1 in it, and
     /// above 1 in the marked list.</summary>
-    private const string StaleSenders = """
+    private const string StaleSendersQuery = """
         select 1 from pg_stat_replication where state <> 'backup' and
           case when application_name = any(string_to_array($1, ','))
           then sync_priority < $2::int or ($2 = '1' and sync_priority > 1)
@@ -52,36 +53,36 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
         {
             settings.WriteMarked(list);
             await DatabaseSettings.ReloadAsync(session, cancellationToken);
-            await UntilReadAsync(session, list, 2, cancellationToken);
+            await WaitUntilSendersHaveListAsync(session, list, priority: 2, cancellationToken);
         }
         settings.Write("", list);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
-        await UntilReadAsync(session, list, 1, cancellationToken);
+        await WaitUntilSendersHaveListAsync(session, list, priority: 1, cancellationToken);
         await ProveAsync(server, session, !list.IsNobody, cancellationToken);
         return WalText.Position(await session.OneAsync("select pg_current_wal_flush_lsn()", cancellationToken))!.Value;
     }
 
     private static string Names(SyncList list) => string.Join(',', list.Copies);
 
-    private async Task UntilReadAsync(
+    private async Task WaitUntilSendersHaveListAsync(
         DatabaseSession session,
         SyncList list,
         int priority,
         CancellationToken cancellationToken
     )
     {
-        var reloaded = files.Time.GetTimestamp();
-        while (await session.OneAsync(StaleSenders, cancellationToken, Names(list), $"{priority}") is not null)
+        var reloadedAt = files.Time.GetTimestamp();
+        while (await session.OneAsync(StaleSendersQuery, cancellationToken, Names(list), $"{priority}") is not null)
         {
             await Task.Delay(PollInterval, files.Time, cancellationToken);
-            if (files.Time.GetElapsedTime(reloaded) < ReloadTimeout)
+            if (files.Time.GetElapsedTime(reloadedAt) < ReloadTimeout)
                 continue;
             // With a broken line in any file, PostgreSQL ignores a reload.
             var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
             if (faults.FirstOrDefault(f => f.Effects.HasFlag(ProblemEffects.IgnoresReloads)) is { } fault)
                 throw new DatabaseException(fault.Text);
             await DatabaseSettings.ReloadAsync(session, cancellationToken);
-            reloaded = files.Time.GetTimestamp();
+            reloadedAt = files.Time.GetTimestamp();
         }
     }
 
@@ -90,31 +91,34 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     private async Task ProveAsync(
         Postmaster server,
         DatabaseSession session,
-        bool waits,
+        bool mustWaitForReplicas,
         CancellationToken cancellationToken
     )
     {
         await using var probe = await LockedLogin.OpenAsync(server, files, cancellationToken);
         while (true)
         {
-            var commit = probe.AskAsync(Commit, CancellationToken.None);
+            var commit = probe.AskAsync(TestCommit, CancellationToken.None);
             try
             {
-                if (waits && await WaitsAsync(session, $"{probe.ProcessId}", commit, cancellationToken))
+                if (
+                    mustWaitForReplicas
+                    && await IsSeenWaitingAsync(session, $"{probe.ProcessId}", commit, cancellationToken)
+                )
                     return;
                 _ = await commit.WaitAsync(cancellationToken);
-                if (!waits)
+                if (!mustWaitForReplicas)
                     return;
             }
             finally
             {
-                await EndAsync(probe.ProcessId, commit);
+                await EndSessionIfWaitingAsync(probe.ProcessId, commit);
             }
         }
     }
 
     /// <returns>False: the commit has ended without being seen to wait.</returns>
-    private static async Task<bool> WaitsAsync(
+    private static async Task<bool> IsSeenWaitingAsync(
         DatabaseSession session,
         string process,
         Task commit,
@@ -123,7 +127,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     {
         while (!commit.IsCompleted)
         {
-            if (await session.OneAsync(IsWaiting, cancellationToken, process) is not null)
+            if (await session.OneAsync(WaitsForReplicasQuery, cancellationToken, process) is not null)
                 return true;
         }
         return false;
@@ -131,7 +135,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 
     /// <summary>Ends the session of a test commit that still waits. The commit has changed no data, so it does not
     /// matter whether a replica has it.</summary>
-    private async Task EndAsync(int process, Task commit)
+    private async Task EndSessionIfWaitingAsync(int process, Task commit)
     {
         if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit)
             Postmaster.EndProcess(files, process);

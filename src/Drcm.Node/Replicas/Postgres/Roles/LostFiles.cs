@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the
 /// socket, or the shared memory (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm. So PostgreSQL
 /// would look healthy while it refuses clients. In maintenance, the server is not stopped.</summary>
-internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold maintenance, OwnServer own)
+internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold maintenance, OwnServer postgres)
 {
     /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop
     /// of a primary.</summary>
@@ -16,15 +16,14 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
     /// <returns>Whether the server was stopped.</returns>
     public async Task<bool> StopServerIfNeededAsync(bool mayLackSocket, CancellationToken cancellationToken)
     {
-        if (maintenance.IsOn || own.Server.Running is not { } server)
+        if (maintenance.IsOn || postgres.Server.Running is not { } server)
             return false;
-        if (
-            ((mayLackSocket ? null : FindLostSocket(server)) ?? await FindLostMemoryAsync(server, cancellationToken))
-            is not { } loss
-        )
+        var lostSocket = mayLackSocket ? null : FindLostSocket(server);
+        var loss = lostSocket ?? await FindLostMemoryAsync(server, cancellationToken);
+        if (loss is null)
             return false;
         context.Notice($"{context.Database}: PostgreSQL restarts, because {loss}");
-        await own.StopAtOnceAsync();
+        await postgres.StopAtOnceAsync();
         return true;
     }
 

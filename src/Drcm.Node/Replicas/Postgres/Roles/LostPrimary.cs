@@ -18,14 +18,15 @@ internal sealed class LostPrimary(ReplicaContext context)
     private bool _hasAnswered;
 
     /// <summary>At the last call, the log had the primary's node as down, and the primary had not answered.</summary>
-    public bool IsSilent => _probe is not null && !_hasAnswered;
+    public bool IsUnreachable => _probe is not null && !_hasAnswered;
 
     /// <summary>Returns the result of the last probe without waiting, and starts the next probe if it is due.</summary>
     /// <returns>See <see cref="ReplicaReport.ReachesLostPrimary"/>.</returns>
     public bool IsReached(ReplicaOrder? order, OrderProgress progress, ServerFacts? facts)
     {
-        var isOfInterest = order is Follow follow && facts is { IsStreaming: true } && context.IsDown(follow.Primary);
-        if (!isOfInterest || progress.Followed is not { } primary)
+        var streamsFromDownNode =
+            order is Follow follow && facts is { IsStreaming: true } && context.IsDown(follow.Primary);
+        if (!streamsFromDownNode || progress.FollowedPrimary is not { } primary)
         {
             (_probe, _hasAnswered) = (null, false);
             return false;

@@ -15,7 +15,7 @@ internal sealed record OrderProgress(LogIndex Entry)
     public WalEnd? FinalWalEnd { get; init; }
 
     /// <summary>The state of a replica that accepts no SQL session yet; null: unknown.</summary>
-    public ServerFacts? Closed { get; init; }
+    public ServerFacts? FactsWithoutSession { get; init; }
 
     public bool IsPromoting { get; init; }
 
@@ -23,7 +23,7 @@ internal sealed record OrderProgress(LogIndex Entry)
     public bool IsSwitchedOver { get; init; }
 
     /// <summary>The server that a replica follows.</summary>
-    public PrimaryAddress? Followed { get; init; }
+    public PrimaryAddress? FollowedPrimary { get; init; }
 
     /// <summary>This node's data are being rewound or replaced.</summary>
     public bool IsRejoining { get; init; }

@@ -11,17 +11,17 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// agreed to its replacement. Its server keeps running, and its systemd unit stays as it is.</summary>
 /// <remarks>An order is what the cluster log demands of this server; its entry is its log index.
 /// <c>Agreement.NameOf</c> returns a fingerprint of the data, or null if there are no user data. A consent applies to
-/// one fingerprint. <c>Known</c> is the last WAL position that drcm has stored for this node's data.</remarks>
-internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
+/// one fingerprint.</remarks>
+internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
 {
     /// <summary>The data and the order of the last refusal, so that the primary is asked only once for each
     /// order.</summary>
-    private (string Data, LogIndex Entry)? _refused;
+    private (string Data, LogIndex Entry)? _lastRefusal;
 
     /// <summary>The directory has data of users, and none of drcm's settings.</summary>
-    public bool MayBeInDataDirectory => IsForeign && Agreement.NameOf(context.Files) is not null;
+    public bool MayBeInDataDirectory => LacksDrcmSettings && Agreement.NameOf(context.Files) is not null;
 
-    private bool IsForeign => !File.Exists(context.Files.OwnSettings);
+    private bool LacksDrcmSettings => !File.Exists(context.Files.OwnSettings);
 
     /// <summary>Asks the primary for its system identifier.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
@@ -31,7 +31,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await WalSenderSession.OpenIfFullAsync(primary, files, cancellationToken);
+        await using var session = await WalSenderSession.OpenOrFallBackAsync(primary, files, cancellationToken);
         var system = await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken);
         return unchecked((ulong)long.Parse(system!, CultureInfo.InvariantCulture));
     }
@@ -42,23 +42,23 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     public async Task RefuseWithoutConsentAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         // A takeover must not wait for a scan of the files of an ordinary copy.
+        var mayBeUnrelated = (LacksDrcmSettings || _lastRefusal is not null) && !AreDataChosenByLog(order);
         if (
-            (IsForeign || _refused is not null)
-            && !AreDataChosenByLog(order)
-            && Agreement.NameOf(context.Files) is { } data
-            && (IsForeign || _refused == (data, order.Entry))
-            && !HasConsent(data)
+            mayBeUnrelated
+            && Agreement.NameOf(context.Files) is { } fingerprint
+            && (LacksDrcmSettings || _lastRefusal == (fingerprint, order.Entry))
+            && !HasConsent(fingerprint)
         )
         {
-            if (_refused == (data, order.Entry) || !ControlFile.Of(context.Files).IsReplica)
-                throw Refuse(data, order);
+            if (_lastRefusal == (fingerprint, order.Entry) || !ControlFile.Of(context.Files).IsReplica)
+                throw Refuse(fingerprint, order);
             // Only a primary can tell whose replica this is.
             if (order is not Follow follow)
-                throw new DatabaseException(OwnServer.Incomplete);
-            if (await IsOtherAsync(context.Addresses(follow.Primary), cancellationToken))
-                throw Refuse(data, order);
+                throw new DatabaseException(OwnServer.IncompleteCopyMessage);
+            if (await IsUnrelatedToPrimaryAsync(context.Addresses(follow.Primary), cancellationToken))
+                throw Refuse(fingerprint, order);
         }
-        (_refused, state.HasOtherDatabase) = (null, false);
+        (_lastRefusal, orderWork.HasOtherDatabase) = (null, false);
     }
 
     /// <summary>Checks for another database before a base backup. Data with drcm's settings may be those of another
@@ -70,51 +70,57 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
         PrimaryAddress primary,
         CancellationToken cancellationToken
     ) =>
-        Agreement.NameOf(context.Files) is not { } data || !await IsOtherAsync(primary, cancellationToken) ? null
-        : context.Agreement.For(data) is { } consent
+        Agreement.NameOf(context.Files) is not { } fingerprint
+        || !await IsUnrelatedToPrimaryAsync(primary, cancellationToken)
+            ? null
+        : context.Agreement.For(fingerprint) is { } consent
             ? FormerData.Kept($"they are another database, and {consent.Who} has agreed to their replacement")
-        : throw Refuse(data, order);
+        : throw Refuse(fingerprint, order);
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
     private bool AreDataChosenByLog(ReplicaOrder order) =>
         order is Promote or Serve or DemoteForSwitchover
-        || (context.StateFile.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
+        || (
+            context.StateFile.Stored is var stored
+            && stored.DurableWalEnd == default
+            && order.History.Any(p => p.Copy == stored.Name)
+        );
 
     /// <summary>Whether the data are another database than the primary's. A clone has the same identifier, but was a
     /// primary without drcm.</summary>
-    private async Task<bool> IsOtherAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    private async Task<bool> IsUnrelatedToPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         var control = ControlFile.Of(context.Files);
-        return (IsForeign && !control.IsReplica)
+        return (LacksDrcmSettings && !control.IsReplica)
             || (
                 control.System != 0 && control.System != await SystemOfAsync(context.Files, primary, cancellationToken)
             );
     }
 
-    private bool HasConsent(string data)
+    private bool HasConsent(string fingerprint)
     {
-        var consent = context.Agreement.For(data);
+        var consent = context.Agreement.For(fingerprint);
         if (consent is not { IsForReinit: true })
             return consent is not null;
         // A consent that was given for a reinit counts only once that request has arrived.
-        if (!state.IsReinitRequested)
+        if (!orderWork.IsReinitRequested)
             return false;
         context.Agreement.Store(consent with { IsForReinit = false });
         return true;
     }
 
-    private DatabaseException Refuse(string data, ReplicaOrder order)
+    private DatabaseException Refuse(string fingerprint, ReplicaOrder order)
     {
-        (_refused, state.HasOtherDatabase) = ((data, order.Entry), true);
+        (_lastRefusal, orderWork.HasOtherDatabase) = ((fingerprint, order.Entry), true);
         var name = ShellWords.Quoted(context.Database);
         var why =
             $"{context.Files.Data} has another database, which drcm leaves alone; "
-            + (context.StateFile.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
+            + (context.StateFile.Stored.DurableWalEnd == default ? "" : "if a disk is missing, mount it; ")
             + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {context.Self}; "
             + $"to keep it, take {context.Self} out of the nodes of {name}";
         // A request with consent may have arrived since the check. It is left for the next attempt.
-        if (order is not Follow || context.Agreement.For(data) is null)
-            state.TakeReinitRequest()?.SetResult(why);
+        if (order is not Follow || context.Agreement.For(fingerprint) is null)
+            orderWork.TakeReinitRequest()?.SetResult(why);
         return new DatabaseException(why);
     }
 }

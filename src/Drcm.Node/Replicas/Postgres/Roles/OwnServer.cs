@@ -15,12 +15,12 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// synchronous replica that does not exist, so a server that is promoted by hand acknowledges no commit.</remarks>
 internal sealed class OwnServer(
     ReplicaContext context,
-    LocalSession local,
+    LocalSession localSession,
     MaintenanceHold maintenance,
     WalArchive archive
 )
 {
-    public const string Incomplete = "the copy is not complete yet; it needs a primary";
+    public const string IncompleteCopyMessage = "the copy is not complete yet; it needs a primary";
 
     public DatabaseServer Server { get; } =
         new(context.Files, text => context.Notice($"{context.Database}: {text}"))
@@ -37,12 +37,14 @@ internal sealed class OwnServer(
     public DatabaseSettings Settings { get; } =
         new(context.Files, context.Nodes, context.Settings, context.Tls) { Slots = context.Slots };
 
-    public RewindMark Rewound { get; } = new(context.Files);
+    public RewindMark RewindMarker { get; } = new(context.Files);
 
-    public ClosedReplica Closed { get; } = new(context.Files);
+    public ClosedReplica ClosedServer { get; } = new(context.Files);
 
-    public Postmaster Running => Server.Running ?? throw new DatabaseException("PostgreSQL does not run");
+    public Postmaster RunningOrThrow => Server.Running ?? throw new DatabaseException("PostgreSQL does not run");
 
+    /// <summary>Stops the server immediately. drcm may restart a server that it has stopped, even in
+    /// maintenance.</summary>
     public async Task StopAtOnceAsync()
     {
         if (Server.Running is not null)
@@ -66,16 +68,17 @@ internal sealed class OwnServer(
     /// replica that receives nothing, also after a restart.</summary>
     public async Task<WalEnd> DetachServerAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        async Task<WalEnd?> ReachAsync(CancellationToken token)
+        // Null: sessions wait for a catalog lock that the replay holds.
+        async Task<WalEnd?> TryDetachAsync(CancellationToken token)
         {
-            var reached = await DetachServerAsync(order, [], token);
+            var walEnd = await DetachServerAsync(order, [], token);
             var isLocked =
                 order is DetachReplica
-                && Running.IsReady
-                && await LockedCatalog.IsLockedAsync(await local.GetAsync(token), token);
-            return isLocked ? null : reached;
+                && RunningOrThrow.IsReady
+                && await LockedCatalog.IsLockedAsync(await localSession.GetAsync(token), token);
+            return isLocked ? null : walEnd;
         }
-        if (await LockedCatalog.UnlessLockedAsync(context.Files, ReachAsync, cancellationToken) is { } end)
+        if (await LockedCatalog.UnlessLockedAsync(context.Files, TryDetachAsync, cancellationToken) is { } end)
             return end;
         context.Notice($"{context.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
         await StopAtOnceAsync();
@@ -92,24 +95,23 @@ internal sealed class OwnServer(
         // In maintenance, leave the administrator's shutdown alone. If drcm completed it, drcm would restart the
         // server.
         if (Server.Running is { IsStopping: true })
-            maintenance.RefuseStart();
+            maintenance.ThrowIfStartForbidden();
         if (HistoryCheck.HasRunByHand)
         {
-            maintenance.RefuseChange();
+            maintenance.ThrowIfOn();
             context.StateFile.SetRunByHand(true);
         }
         // A promotion may have succeeded although drcm has received no answer to it.
-        if (
+        var mayBePrimary =
             context.StateFile.Stored.IsPromoting
             || HistoryCheck.LacksStandbySignal
-            || Server.Running is { IsPrimary: true }
-            || await NeedsRestartAsync(cancellationToken)
-        )
+            || Server.Running is { IsPrimary: true };
+        if (mayBePrimary || await NeedsRestartAsync(cancellationToken))
             await StopAtOnceAsync();
         var startsDetached = Server.Running is null;
         if (startsDetached)
         {
-            maintenance.RefuseStart();
+            maintenance.ThrowIfStartForbidden();
             // Throws if the WAL disk is not mounted, with a message that names it.
             _ = WalDisk.Of(context.Files);
             HistoryCheck.CheckStopped(order);
@@ -122,19 +124,19 @@ internal sealed class OwnServer(
             UndoOverridingSettings();
         context.StateFile.EndPromotion();
         maintenance.MayStart = false;
-        var isClosed = startsDetached && !Running.IsReady;
-        if (isClosed && Rewound.IsSet)
-            throw new DatabaseException(Incomplete);
-        if (!isClosed)
-            await ReplayPauses.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
-        var end = isClosed
-            ? await Closed.EndAsync(cancellationToken)
+        var acceptsNoSession = startsDetached && !RunningOrThrow.IsReady;
+        if (acceptsNoSession && RewindMarker.IsSet)
+            throw new DatabaseException(IncompleteCopyMessage);
+        if (!acceptsNoSession)
+            await ReplayPauses.EndAsync(await localSession.GetAsync(cancellationToken), cancellationToken);
+        var end = acceptsNoSession
+            ? await ClosedServer.EndAsync(cancellationToken)
             : await new ReplicaDetach(context.Files).ReachAsync(
-                Running,
-                await local.GetAsync(cancellationToken),
+                RunningOrThrow,
+                await localSession.GetAsync(cancellationToken),
                 cancellationToken
             );
-        Rewound.Remove();
+        RewindMarker.Remove();
         HistoryCheck.CheckDetached(order, end);
         HistoryCheck.CheckSetBack(end);
         return end;
@@ -144,13 +146,13 @@ internal sealed class OwnServer(
     /// it still receives some.</summary>
     private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
     {
-        if (await Closed.IsClosedAsync(cancellationToken))
+        if (await ClosedServer.IsClosedAsync(cancellationToken))
             return true;
         if (Server.Running is not { } running)
             return false;
         if (running.IsStopping || running.LacksSocket(context.Files))
             return true;
-        var session = await local.GetAsync(cancellationToken);
+        var session = await localSession.GetAsync(cancellationToken);
         return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null
             || await Limits.IsReplayPausedAsync(session, cancellationToken);
     }

@@ -54,7 +54,7 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
         CancellationToken cancellationToken
     )
     {
-        await using var session = await WalSenderSession.OpenIfFullAsync(primary, files, cancellationToken);
+        await using var session = await WalSenderSession.OpenOrFallBackAsync(primary, files, cancellationToken);
         if (session is WalSenderSession && await session.OneAsync(StuckCommitQuery, cancellationToken) is not null)
             return false;
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));

@@ -14,10 +14,10 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <c>pg_ctl</c>.</remarks>
 internal sealed class PrimaryOrders(
     ReplicaContext context,
-    LocalSession local,
+    LocalSession localSession,
     ServerUpkeep upkeep,
-    OwnServer own,
-    WorkState state
+    OwnServer postgres,
+    WorkState orderWork
 )
 {
     /// <summary>How long the former primary stays stopped after a switchover: enough for the next primary to
@@ -36,93 +36,103 @@ internal sealed class PrimaryOrders(
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
     private readonly FormerServer _formerServer = new(context);
-    private Serve? _unproven;
+    private Serve? _orderWithUnprovenList;
 
     /// <summary>Promotes the server, at most once for each entry of the log. It cannot be cancelled, because PostgreSQL
     /// does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
     {
-        if (context.StateFile.Stored.Used == order.Entry)
+        if (context.StateFile.Stored.UsedPromotion == order.Entry)
             return;
-        if (own.Server.Running is not { IsPrimary: false } || own.HistoryCheck.LacksStandbySignal)
-            _ = await own.DetachServerAsync(order, CancellationToken.None);
+        if (postgres.Server.Running is not { IsPrimary: false } || postgres.HistoryCheck.LacksStandbySignal)
+            _ = await postgres.DetachServerAsync(order, CancellationToken.None);
         // The detach renames data that fail its checks. The promotion was not meant for those.
         if (order.History is [.., var promoted] && promoted.Copy != context.StateFile.Stored.Name)
             return;
-        state.Progress = state.Progress with { IsPromoting = true };
+        orderWork.ReportedProgress = orderWork.ReportedProgress with { IsPromoting = true };
         var log = new ServerLog(context.Files);
         try
         {
             // Stored first, so that a crash cannot lead to a second start as a primary under this entry.
-            context.StateFile.Use(order.Entry);
-            context.StateFile.Follow(order.Loss);
+            context.StateFile.BeginPromotion(order.Entry);
+            context.StateFile.JoinHistoryAfter(order.Loss);
             if (TablespaceLink.WhyLacking(context.Files) is { } why)
                 throw new DatabaseException(why);
-            var promotion = new ReplicaPromotion(own.Server, own.Settings, own.Limits);
-            var session = own.Running.IsReady ? await local.GetAsync(CancellationToken.None) : null;
+            var promotion = new ReplicaPromotion(postgres.Server, postgres.Settings, postgres.Limits);
+            var session = postgres.RunningOrThrow.IsReady ? await localSession.GetAsync(CancellationToken.None) : null;
             await upkeep.Archive.PromoteAsync(order, session, () =>
                 session is null
-                    ? promotion.RunClosedAsync(own.Closed, local, order.List, CancellationToken.None)
+                    ? promotion.RunClosedAsync(postgres.ClosedServer, localSession, order.List, CancellationToken.None)
                     : promotion.RunAsync(session, order.List, CancellationToken.None)
             );
             // A primary that has not replayed all WAL that it reported may lack acknowledged commits.
-            if (order.History is [.., var last] && own.HistoryCheck.MarkStrayIfPromotedEarly(last.From))
-                await own.StopAtOnceAsync();
+            if (order.History is [.., var last] && postgres.HistoryCheck.MarkStrayIfPromotedEarly(last.From))
+                await postgres.StopAtOnceAsync();
             context.StateFile.SetRunByHand(false);
         }
         catch (DatabaseException e)
         {
-            var reason = state.RecentPromotionFailure.Reason = log.Reason() ?? e.Message;
-            state.FailedPromotion = $"its promotion has failed: {reason}";
-            state.KeepOnlyFailedPromotion();
-            context.Notice($"{context.Database}: {state.FailedPromotion}");
-            state.Pause = (context.Time.GetTimestamp(), FailurePause);
+            var reason = orderWork.RecentPromotionFailure.Reason = log.Reason() ?? e.Message;
+            orderWork.FailedPromotion = $"its promotion has failed: {reason}";
+            orderWork.KeepOnlyFailedPromotion();
+            context.Notice($"{context.Database}: {orderWork.FailedPromotion}");
+            orderWork.TakeoverPause = (context.Time.GetTimestamp(), FailurePause);
             throw;
         }
         finally
         {
-            state.Progress = state.Progress with { IsPromoting = false };
+            orderWork.ReportedProgress = orderWork.ReportedProgress with { IsPromoting = false };
         }
     }
 
+    /// <summary>Waits until the target of the switchover has all WAL, and then stops this primary.</summary>
     public async Task SwitchOverAsync(DemoteForSwitchover order, CancellationToken cancellationToken)
     {
-        var session = await local.GetAsync(cancellationToken);
+        var session = await localSession.GetAsync(cancellationToken);
         // Refuse the switchover if drcm could not log in again. The replicas would report that only at their next
         // check.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why)
             throw new DatabaseException(why);
-        var switchover = new PrimarySwitchover(session, own.Running.Id, order.To)
+        var switchover = new PrimarySwitchover(session, postgres.RunningOrThrow.Id, order.To)
         {
-            Commands = context.Moves,
+            Commands = context.Hooks,
             Time = context.Time,
         };
         await switchover.PrepareAsync(cancellationToken);
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        state.PortClosed = Task.WhenAny(stopped.Task, Task.Delay(PortTimeout, context.Time, CancellationToken.None));
-        state.Progress = state.Progress with { IsSwitchedOver = true };
-        await own.StopAtOnceAsync();
+        orderWork.SwitchoverStop = Task.WhenAny(
+            stopped.Task,
+            Task.Delay(PortTimeout, context.Time, CancellationToken.None)
+        );
+        orderWork.ReportedProgress = orderWork.ReportedProgress with { IsSwitchedOver = true };
+        await postgres.StopAtOnceAsync();
         stopped.SetResult();
         upkeep.Archive.NoteStop();
-        state.Pause = (context.Time.GetTimestamp(), SwitchoverPause);
+        orderWork.TakeoverPause = (context.Time.GetTimestamp(), SwitchoverPause);
     }
 
+    /// <summary>Gives the running primary the order's list of synchronous replicas, and publishes the WAL position from
+    /// which commits wait for them.</summary>
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
-        if (!own.Running.IsPrimary)
-            throw new DatabaseException(state.FailedPromotion ?? "PostgreSQL is no primary");
-        (state.Pause, state.FailedPromotion, state.RecentPromotionFailure.Reason) = (null, null, null);
-        state.ClearOrderProblems();
+        if (!postgres.RunningOrThrow.IsPrimary)
+            throw new DatabaseException(orderWork.FailedPromotion ?? "PostgreSQL is no primary");
+        (orderWork.TakeoverPause, orderWork.FailedPromotion, orderWork.RecentPromotionFailure.Reason) = (
+            null,
+            null,
+            null
+        );
+        orderWork.ClearOrderProblems();
         // A daemon that was killed during the promotion has not put standby.signal back.
-        if (own.HistoryCheck.LacksStandbySignal)
-            own.Server.WriteStandbySignal();
-        var session = await SessionOrUnprovenListAsync(order, cancellationToken);
-        own.UndoOverridingSettings();
+        if (postgres.HistoryCheck.LacksStandbySignal)
+            postgres.Server.WriteStandbySignal();
+        var session = await GetSessionOrWriteListAsync(order, cancellationToken);
+        postgres.UndoOverridingSettings();
         await upkeep.EnsureNodeRoleAsync(session, cancellationToken);
         if (context.Slots().Logical)
             await upkeep.Slots.ServeAsync(order.List, session, cancellationToken);
-        var proof = new ListProof(context.Files, own.Settings).EnforceAsync(
-            own.Running,
+        var proof = new ListProof(context.Files, postgres.Settings).EnforceAsync(
+            postgres.RunningOrThrow,
             session,
             order.List,
             cancellationToken
@@ -131,16 +141,16 @@ internal sealed class PrimaryOrders(
             ConfigureAwaitOptions.SuppressThrowing
         );
         if (!proof.IsCompleted)
-            state.WaitsFor(
+            orderWork.SetWaitReason(
                 "commits may wait: PostgreSQL has not taken its new list of replicas; see whether its checkpointer "
                     + "hangs on the disk"
             );
-        var since = await proof;
-        state.ClearOrderProblems();
+        var inForceSince = await proof;
+        orderWork.ClearOrderProblems();
         _formerServer.Forget();
         // Check the archive's backlog first: a failback may begin with the first report that shows the list in force.
         await upkeep.Archive.CheckBacklogAsync(session, cancellationToken);
-        state.Progress = state.Progress with { List = order.List, InForceSince = since };
+        orderWork.ReportedProgress = orderWork.ReportedProgress with { List = order.List, InForceSince = inForceSince };
         // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
         if (context.StateFile.Stored.IsPromoting && !context.Slots().Physical.IsEmpty)
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
@@ -153,17 +163,17 @@ internal sealed class PrimaryOrders(
 
     /// <summary>Gets the session. If the server refuses drcm, it still gets the list. Otherwise commits would wait for
     /// a replica that is gone.</summary>
-    private async Task<DatabaseSession> SessionOrUnprovenListAsync(Serve order, CancellationToken cancellationToken)
+    private async Task<DatabaseSession> GetSessionOrWriteListAsync(Serve order, CancellationToken cancellationToken)
     {
         try
         {
-            return await local.GetAsync(cancellationToken);
+            return await localSession.GetAsync(cancellationToken);
         }
-        catch (DatabaseException) when (!ReferenceEquals(_unproven, order))
+        catch (DatabaseException) when (!ReferenceEquals(_orderWithUnprovenList, order))
         {
-            own.Settings.Write("", order.List);
-            own.Server.Reload();
-            _unproven = order;
+            postgres.Settings.Write("", order.List);
+            postgres.Server.Reload();
+            _orderWithUnprovenList = order;
             throw;
         }
     }

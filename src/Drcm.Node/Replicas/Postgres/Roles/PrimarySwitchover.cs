@@ -8,13 +8,13 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Prepares a primary to be stopped for a switchover: waits until the target has nearly caught up, ends the
 /// sessions of clients, and waits until the target has all WAL. Writes pause only for a moment.</summary>
 /// <param name="session">A session on the primary.</param>
-/// <param name="server">Main process of the primary, which starts the sessions of clients.</param>
-/// <param name="to">Name of the target's copy, which is its <c>application_name</c>.</param>
-internal sealed class PrimarySwitchover(DatabaseSession session, int server, string to)
+/// <param name="postmasterPid">Main process of the primary, which starts the sessions of clients.</param>
+/// <param name="targetName">Name of the target's copy, which is its <c>application_name</c>.</param>
+internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterPid, string targetName)
 {
     /// <summary>The replication lag below which sessions are ended. A replica receives and replays this much within a
     /// few milliseconds.</summary>
-    private const int NearBytes = 1 << 20;
+    private const int LagBytesMax = 1 << 20;
 
     /// <summary>Time for the target to receive the remaining WAL while clients are locked out. After it, the attempt
     /// fails.</summary>
@@ -27,21 +27,21 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     /// An archive that lags does not hold up the switchover.</summary>
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan NearInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LagPollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
     private const int PollsPerRound = 10;
 
-    private const string IsNear = """
+    private const string IsNearlyCaughtUpQuery = """
         select 1 from pg_stat_replication where application_name = $1 and state = 'streaming'
           and pg_wal_lsn_diff(pg_current_wal_flush_lsn(), flush_lsn) < $2::int
           and pg_wal_lsn_diff(flush_lsn, replay_lsn) < $2::int
         """;
 
-    private const string IsArchiving =
+    private const string IsArchivingQuery =
         "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> "
         + "'off' limit 1";
 
-    private const string HasAll = """
+    private const string HasAllWalQuery = """
         select 1 from pg_stat_replication
         where application_name = $1 and state = 'streaming' and flush_lsn >= pg_current_wal_insert_lsn()
         """;
@@ -56,7 +56,7 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
 
     /// <summary>An empty commit that flushes the WAL. PostgreSQL sends only flushed WAL, and flushes the last records
     /// of ended sessions up to 0.2 s later.</summary>
-    private const string Flush =
+    private const string FlushWal =
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -76,11 +76,13 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
             var begun = Time.GetTimestamp();
             while (
                 Time.GetElapsedTime(begun) < ArchiveTimeout
-                && await session.OneAsync(IsArchiving, cancellationToken) is not null
+                && await session.OneAsync(IsArchivingQuery, cancellationToken) is not null
             )
-                await Task.Delay(NearInterval, Time, cancellationToken);
-            while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null)
-                await Task.Delay(NearInterval, Time, cancellationToken);
+                await Task.Delay(LagPollInterval, Time, cancellationToken);
+            while (
+                await session.OneAsync(IsNearlyCaughtUpQuery, cancellationToken, targetName, $"{LagBytesMax}") is null
+            )
+                await Task.Delay(LagPollInterval, Time, cancellationToken);
             if (await TryAsync(cancellationToken))
                 return;
             await Task.Delay(RetryPause, Time, cancellationToken);
@@ -108,35 +110,35 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     private async Task<bool> EndSessionsAsync(CancellationToken cancellationToken)
     {
         var begun = Time.GetTimestamp();
-        var (isDone, hasAll) = (false, false);
+        var (isDone, targetHasAllWal) = (false, false);
         // Halt the postmaster. A client that reconnects at once could make a commit that only another replica has,
         // which would then have to take over.
-        _ = Posix.Kill(server, DatabaseServer.Halt);
+        _ = Posix.Kill(postmasterPid, DatabaseServer.Halt);
         try
         {
             while (!isDone && Time.GetElapsedTime(begun) < CatchUpTimeout)
             {
                 _ = await session.AskAsync(TerminateSessions, cancellationToken, DatabaseSession.Name);
-                _ = await session.AskAsync(Flush, cancellationToken);
+                _ = await session.AskAsync(FlushWal, cancellationToken);
                 for (var poll = 0; !isDone && poll < PollsPerRound; poll++)
                 {
                     await Task.Delay(PollInterval, Time, cancellationToken);
-                    hasAll = await session.OneAsync(HasAll, cancellationToken, to) is not null;
+                    targetHasAllWal = await session.OneAsync(HasAllWalQuery, cancellationToken, targetName) is not null;
                     // The server may have started a session in its last moment.
                     isDone =
-                        hasAll
+                        targetHasAllWal
                         && await session.OneAsync(TerminateSessions, cancellationToken, DatabaseSession.Name) == "0";
                 }
             }
             // Some sessions do not end, such as a parallel query, which waits for the halted server.
             // The stop ends them.
-            isDone |= hasAll;
+            isDone |= targetHasAllWal;
             return isDone;
         }
         finally
         {
             if (!isDone)
-                DatabaseServer.LetClientsIn(server);
+                DatabaseServer.LetClientsIn(postmasterPid);
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
     /// <summary>Reads the state of replication, with the processes that have to end. <c>pg_stat_wal_receiver</c> is
     /// empty while a receiver connects, but its process is there. A promotion would wait for the process that copies
     /// slots, which may wait for the lost primary.</summary>
-    private const string Question = """
+    private const string ReceiverStateQuery = """
         select (select string_agg(pid::text, ' ') from pg_stat_activity
             where backend_type in ('walreceiver', 'slotsync worker')),
           current_setting('primary_conninfo'), pg_last_wal_receive_lsn(),
@@ -39,22 +39,26 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
     )
     {
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
-        var reloaded = files.Time.GetTimestamp();
+        var reloadedAt = files.Time.GetTimestamp();
         while (true)
         {
             var before = await ReadReceiverAsync(session, cancellationToken);
             // With a broken line in any file, PostgreSQL ignores a reload. The next one may succeed.
-            if (before.Primary is not "" && files.Time.GetElapsedTime(reloaded) > ReloadTimeout)
+            if (before.PrimaryConninfo is not "" && files.Time.GetElapsedTime(reloadedAt) > ReloadTimeout)
                 throw new DatabaseException(await WhyNotReloadedAsync(session, cancellationToken));
             // The process that replays WAL ends the receiver, but not while it waits for a query.
-            foreach (var receiver in before.Receivers)
+            foreach (var receiver in before.ProcessIds)
                 Postmaster.EndProcess(files, receiver);
             if (before.IsDetached)
             {
                 var (end, isFromFiles) = await FindWalEndAsync(server, cancellationToken);
                 // A receiver that was requested before this new session was accepted has a process by now.
                 var after = await ReadReceiverAsync(session, cancellationToken);
-                if (after.IsDetached && after.Received == before.Received && (isFromFiles || before.IsComplete(end)))
+                if (
+                    after.IsDetached
+                    && after.Received == before.Received
+                    && (isFromFiles || before.IncludesAllReceivedWal(end))
+                )
                     return end;
             }
             await Task.Delay(PollInterval, files.Time, cancellationToken);
@@ -87,24 +91,35 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
             ? fault.Text
             : "PostgreSQL does not read its settings";
 
-    private static async Task<Receiver> ReadReceiverAsync(DatabaseSession session, CancellationToken cancellationToken)
+    private static async Task<ReceiverState> ReadReceiverAsync(
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
-        var rows = await session.AskAsync(Question, cancellationToken);
+        var rows = await session.AskAsync(ReceiverStateQuery, cancellationToken);
         if (rows is not [[var receivers, var primary, var received, var startup]])
             throw new DatabaseException("PostgreSQL is no replica any more; somebody has promoted it");
         int[] processes = [.. (receivers ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
-        return new Receiver(processes, primary, WalText.Position(received), startup);
+        return new ReceiverState(processes, primary, WalText.Position(received), startup);
     }
 
     /// <param name="Received">Where the receiver has ended; null: it has not run since the start of the server.</param>
-    /// <param name="Startup">What the process that replays WAL waits for.</param>
-    private sealed record Receiver(int[] Receivers, string? Primary, long? Received, string? Startup)
+    /// <param name="StartupWaitEvent">What the process that replays WAL waits for.</param>
+    private sealed record ReceiverState(
+        int[] ProcessIds,
+        string? PrimaryConninfo,
+        long? Received,
+        string? StartupWaitEvent
+    )
     {
         public bool IsDetached =>
-            Receivers is [] && Primary is "" && Startup is not ("RecoveryWalStream" or "WalReceiverExit");
+            ProcessIds is []
+            && PrimaryConninfo is ""
+            && StartupWaitEvent is not ("RecoveryWalStream" or "WalReceiverExit");
 
         /// <summary>PostgreSQL leaves out received WAL after a restart, and while a new timeline is not replayed
         /// yet.</summary>
-        public bool IsComplete(WalEnd end) => Received <= end.Position || Startup == "RecoveryRetrieveRetryInterval";
+        public bool IncludesAllReceivedWal(WalEnd end) =>
+            Received <= end.Position || StartupWaitEvent == "RecoveryRetrieveRetryInterval";
     }
 }

@@ -55,7 +55,7 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
     /// <exception cref="DatabaseException">The server has ended.</exception>
     public async Task RunClosedAsync(
         ClosedReplica closed,
-        LocalSession local,
+        LocalSession localSession,
         SyncList list,
         CancellationToken cancellationToken
     )
@@ -63,7 +63,7 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
         settings.WriteDetached(list);
         server.Reload();
         await closed.PromoteAsync(cancellationToken);
-        await FinishAsync(await local.GetAsync(cancellationToken), cancellationToken);
+        await FinishAsync(await localSession.GetAsync(cancellationToken), cancellationToken);
     }
 
     private async Task FinishAsync(DatabaseSession session, CancellationToken cancellationToken)

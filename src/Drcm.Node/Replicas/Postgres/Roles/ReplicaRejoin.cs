@@ -34,7 +34,7 @@ internal sealed class ReplicaRejoin(
 
     /// <summary>The data come from a backup or a rewind, and have not been started yet. They start only with the
     /// primary.</summary>
-    public bool IsNew => server.Running is null && File.Exists(context.Files.BackupLabel);
+    public bool IsUnstarted => server.Running is null && File.Exists(context.Files.BackupLabel);
 
     /// <summary>Whether the data is a replica of that server, so that it need not be copied. A clone of another host
     /// has the same identifier, but was a primary.</summary>
@@ -62,11 +62,11 @@ internal sealed class ReplicaRejoin(
             || !await PgRewind.IsPossibleAsync(context.Files, primary, cancellationToken)
         )
             return false;
-        maintenance.RefuseChange();
+        maintenance.ThrowIfOn();
         var rewind = new PgRewind(context.Files, context.Folders);
         await rewind.PrepareAsync(primary, fork, cancellationToken);
         new DivergedWal(context).Save(fork, end, evidence);
-        maintenance.RefuseChange();
+        maintenance.ThrowIfOn();
         await server.StopAsync(cancellationToken);
         context.Safety.Verified(context.Subject, context.Files.Data, $"they are rewound, and {evidence}");
         try
@@ -89,18 +89,18 @@ internal sealed class ReplicaRejoin(
     /// <exception cref="DatabaseException">The primary does not answer; the old data is still there.</exception>
     public async Task ReplaceAsync(PrimaryAddress primary, FormerData former, CancellationToken cancellationToken)
     {
-        maintenance.RefuseChange();
+        maintenance.ThrowIfOn();
         await Removal.WaitAsync(cancellationToken);
         var copied = await _backup.CopyAsync(primary, progress, cancellationToken);
-        maintenance.RefuseChange();
+        maintenance.ThrowIfOn();
         await server.StopAtOnceAsync();
         new FormerServer(context).Forget();
-        context.StateFile.Replace();
+        context.StateFile.RenameForBaseBackup();
         await _backup.UseAsync(copied, context.Unused.IsIn(context.Files) ? FormerData.Unused : former);
         new RewindMark(context.Files).Remove();
         context.Agreement.Forget();
     }
 
     /// <summary>Removes the former data that are not kept. Call when the replica streams.</summary>
-    public void Complete() => _backup.RemoveOld();
+    public void RemoveFormerData() => _backup.RemoveOld();
 }

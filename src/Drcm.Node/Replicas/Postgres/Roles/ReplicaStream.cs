@@ -20,7 +20,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Where the receiver continues, once the WAL on the own disk is replayed.</summary>
-    private const string Position = """
+    private const string NeededPositionQuery = """
         select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) from pg_stat_activity
         where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')
         """;
@@ -37,12 +37,12 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a
     /// replica archives on purpose.</summary>
-    private const string Archiver = """
+    private const string ArchiveSettingQuery = """
         select name from pg_settings where name in ('archive_command', 'archive_library') and setting <> ''
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
         """;
 
-    private string Slot => ReplicaSlots.Of(context.StateFile.Stored.Name);
+    private string SlotName => ReplicaSlots.Of(context.StateFile.Stored.Name);
 
     /// <summary>Starts the server as a replica of that primary. A rewound copy accepts no session before it has
     /// received WAL, so it needs its slot during the start.</summary>
@@ -70,66 +70,74 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// is asked what the replica receives.</summary>
     /// <returns>False: the primary has removed WAL that the replica needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
-    public async Task<bool> OpenAsync(
+    public async Task<bool> WaitUntilAcceptsSessionsAsync(
         PrimaryAddress primary,
-        OwnServer own,
-        WorkState state,
+        OwnServer postgres,
+        WorkState orderWork,
         CancellationToken cancellationToken
     )
     {
-        var (asked, closedStream) = (context.Time.GetTimestamp(), new ClosedReplicaStream(context, own, state));
-        while (!own.Running.IsReady)
+        var (askedPrimaryAt, closedStream) = (
+            context.Time.GetTimestamp(),
+            new ClosedReplicaStream(context, postgres, orderWork)
+        );
+        while (!postgres.RunningOrThrow.IsReady)
         {
             // A smart shutdown waits for drcm's session, which is closed when the order is repeated.
-            if (own.Running.IsStopping)
+            if (postgres.RunningOrThrow.IsStopping)
                 throw new DatabaseException("PostgreSQL is shutting down");
             await Task.Delay(PollInterval, context.Time, cancellationToken);
-            if (context.Time.GetElapsedTime(asked) < AskInterval)
+            if (context.Time.GetElapsedTime(askedPrimaryAt) < AskInterval)
                 continue;
             var isWalRemoved = await IsWalRemovedAsync(
                 primary,
-                session => closedStream.NeededAsync(session, cancellationToken),
-                state.WaitsFor,
+                session => closedStream.FindNeededPositionAsync(session, cancellationToken),
+                orderWork.SetWaitReason,
                 cancellationToken
             );
             closedStream.Report();
             if (isWalRemoved)
                 return false;
-            asked = context.Time.GetTimestamp();
+            askedPrimaryAt = context.Time.GetTimestamp();
         }
         return true;
     }
 
     /// <summary>Waits until the replica receives WAL.</summary>
-    /// <param name="tell">Receives why it does not, and what helps.</param>
+    /// <param name="reportWaitReason">Receives why it does not, and what helps.</param>
     /// <returns>False: the primary has removed WAL that the replica needs.</returns>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
-    public async Task<bool> ReachAsync(
+    public async Task<bool> WaitUntilStreamingAsync(
         PrimaryAddress primary,
-        LocalSession local,
-        ReplayHolds holds,
-        Action<string> tell,
+        LocalSession localSession,
+        ReplayHolds replayPauses,
+        Action<string> reportWaitReason,
         CancellationToken cancellationToken
     )
     {
-        var asked = context.Time.GetTimestamp();
+        var askedPrimaryAt = context.Time.GetTimestamp();
         while (true)
         {
-            var session = await local.GetAsync(cancellationToken);
+            var session = await localSession.GetAsync(cancellationToken);
             if ((await ServerFacts.TakeAsync(session, primary, context.Receiver, cancellationToken)).IsStreaming)
                 return true;
-            if (context.Time.GetElapsedTime(asked) >= AskInterval)
+            if (context.Time.GetElapsedTime(askedPrimaryAt) >= AskInterval)
             {
                 // The process that replays is also the one that starts a receiver.
-                await holds.EndAsync(session, cancellationToken);
+                await replayPauses.EndAsync(session, cancellationToken);
                 _ = await ReplicaPromotion.FreeReplayAsync(session, cancellationToken);
-                var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
+                var position = WalText.Position(await session.OneAsync(NeededPositionQuery, cancellationToken));
                 if (
                     position is not null
-                    && await IsWalRemovedAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)
+                    && await IsWalRemovedAsync(
+                        primary,
+                        _ => Task.FromResult(position),
+                        reportWaitReason,
+                        cancellationToken
+                    )
                 )
                     return false;
-                asked = context.Time.GetTimestamp();
+                askedPrimaryAt = context.Time.GetTimestamp();
             }
             await Task.Delay(PollInterval, context.Time, cancellationToken);
         }
@@ -144,32 +152,36 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         CancellationToken cancellationToken
     )
     {
-        if (await session.OneAsync(Archiver, cancellationToken) is not { } setting)
+        if (await session.OneAsync(ArchiveSettingQuery, cancellationToken) is not { } setting)
             return;
-        settings.Follow(primary, context.StateFile.Stored.Name, Slot, setting);
+        settings.Follow(primary, context.StateFile.Stored.Name, SlotName, setting);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
 
     private void WriteSettings(PrimaryAddress primary)
     {
-        context.StateFile.TakePlainName();
+        context.StateFile.EnsurePlainName();
         if (context.LacksSlot)
-            context.StateFile.TakeSlot();
-        settings.Follow(primary, context.StateFile.Stored.Name, Slot);
+            context.StateFile.AddSlotSuffix();
+        settings.Follow(primary, context.StateFile.Stored.Name, SlotName);
     }
 
     private async Task AskForSlotAsync(
         PrimaryAddress primary,
-        Func<ISqlSession, string, CancellationToken, Task> ask,
+        Func<ISqlSession, string, CancellationToken, Task> slotAction,
         CancellationToken cancellationToken
     )
     {
-        if (Slot.Length == 0)
+        if (SlotName.Length == 0)
             return;
         try
         {
-            await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
-            await ask(session, Slot, cancellationToken);
+            await using var session = await WalSenderSession.OpenOrFallBackAsync(
+                primary,
+                context.Files,
+                cancellationToken
+            );
+            await slotAction(session, SlotName, cancellationToken);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
@@ -178,32 +190,36 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
     }
 
-    /// <param name="needed">Gives the position at which the replica waits; null: it does not.</param>
+    /// <param name="findNeededPosition">Gives the position at which the replica waits; null: it does not.</param>
     /// <returns>Whether the primary has removed the WAL at that position.</returns>
     private async Task<bool> IsWalRemovedAsync(
         PrimaryAddress primary,
-        Func<ISqlSession, Task<long?>> needed,
-        Action<string> tell,
+        Func<ISqlSession, Task<long?>> findNeededPosition,
+        Action<string> reportWaitReason,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            await using var session = await WalSenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
-            if (await needed(session) is not { } position)
+            await using var session = await WalSenderSession.OpenOrFallBackAsync(
+                primary,
+                context.Files,
+                cancellationToken
+            );
+            if (await findNeededPosition(session) is not { } position)
                 return false;
-            if (Slot.Length > 0)
-                await ReplicaSlots.PrepareAsync(session, Slot, cancellationToken);
+            if (SlotName.Length > 0)
+                await ReplicaSlots.PrepareAsync(session, SlotName, cancellationToken);
             if (await session.OneAsync(MissingSegmentQuery, cancellationToken, WalText.Of(position)) is not null)
                 return true;
-            tell(
+            reportWaitReason(
                 $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; "
                     + $"see {ServerLog.PathOf(context.Files)}"
             );
         }
         catch (DatabaseException e)
         {
-            tell($"the primary cannot be reached: {e.Message}");
+            reportWaitReason($"the primary cannot be reached: {e.Message}");
         }
         return false;
     }

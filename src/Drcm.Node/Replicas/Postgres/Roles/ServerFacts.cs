@@ -9,15 +9,15 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>The role and the WAL positions of a running server, as one poll finds them.</summary>
 /// <param name="End">End of the WAL on its disk; default: a replica that does not stream does not show it.</param>
-/// <param name="Known">A WAL position that survives a crash. drcm stores it (<see cref="StoredReplica"/>) to notice if
-/// the data return to an older state.</param>
+/// <param name="DurableWalEnd">A WAL position that survives a crash. drcm stores it (<see cref="StoredReplica"/>) to
+/// notice if the data return to an older state.</param>
 /// <param name="IsStreaming">It receives WAL from the primary that it has to follow.</param>
 /// <param name="Replayed">End of the WAL that queries see.</param>
 /// <param name="PrimaryEnd">End of the WAL of the server that a replica receives from; null: it receives none.</param>
 internal sealed record ServerFacts(
     bool IsPrimary,
     WalEnd End,
-    WalEnd Known,
+    WalEnd DurableWalEnd,
     bool IsStreaming,
     long Replayed,
     long? PrimaryEnd
@@ -51,7 +51,7 @@ internal sealed record ServerFacts(
 
     /// <summary>The facts about a <see cref="ClosedReplica"/>, which cannot be queried.</summary>
     public static ServerFacts OfClosed(WalEnd end) =>
-        new(IsPrimary: false, end, Known: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
+        new(IsPrimary: false, end, DurableWalEnd: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
 
     /// <param name="followed">The server that a replica has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -94,14 +94,14 @@ internal sealed record ServerFacts(
                 WalText.Position(primaryEnd)
             )
             : throw new DatabaseException("PostgreSQL changes its role");
-        // Known must not be inside a record: a crash drops a partly flushed one, which would look like a return to an
-        // older snapshot (rule 11 of docs/internals/postgres.md).
+        // DurableWalEnd must not be inside a record: a crash drops a partly flushed one, which would look like a return
+        // to an older snapshot (rule 11 of docs/internals/postgres.md).
         return !isPrimary
             ? facts
             : facts with
             {
-                CheckpointTimeline = facts.Known.Timeline,
-                Known = Lineage.EndsRecord(facts.End) ? facts.End : facts.Known,
+                CheckpointTimeline = facts.DurableWalEnd.Timeline,
+                DurableWalEnd = Lineage.EndsRecord(facts.End) ? facts.End : facts.DurableWalEnd,
             };
     }
 

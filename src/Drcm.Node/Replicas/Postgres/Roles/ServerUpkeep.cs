@@ -20,12 +20,18 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
 
     private readonly DatabaseSettings _settings = new(context.Files, context.Nodes, context.Settings, context.Tls);
     private readonly ReplicaComparison _comparison = new(context);
-    private readonly ReplicaSlots _slots = new();
+    private readonly ReplicaSlots _replicaSlots = new();
     private readonly UnappliedCommits _unapplied = new(context);
-    private (long At, bool IsPrimary, ReplicaSettings Own, ReplicaSettings? OfPrimary, TlsRequirement? Tls)? _compared;
-    private string? _whyClosed;
-    private (int Reloads, string? LoadedAt, LogIndex? Entry) _basis;
-    private bool _isMasked;
+    private (
+        long At,
+        bool IsPrimary,
+        ReplicaSettings Own,
+        ReplicaSettings? OfPrimary,
+        TlsRequirement? Tls
+    )? _lastComparison;
+    private string? _loginProblem;
+    private (int Reloads, string? LoadedAt, LogIndex? Entry) _comparisonInputs;
+    private bool _isUnitMasked;
 
     public WalArchive Archive { get; } = new(context);
 
@@ -85,10 +91,11 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             await KeepSlotsAsync(serve.List, session, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }
+        // The followed primary is the one that has used the promotion at the order's log index.
         Primary =
             order is Follow
-                ? (await context.ReplicaReports().WaitAsync(cancellationToken)).FirstOrDefault(c =>
-                    c.Role == ReplicaRole.Primary && c.Used == order.Entry
+                ? (await context.ReplicaReports().WaitAsync(cancellationToken)).FirstOrDefault(report =>
+                    report.Role == ReplicaRole.Primary && report.Used == order.Entry
                 )
                 : null;
         if (order is Follow follow)
@@ -105,8 +112,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             await MaskUnitAsync(cancellationToken);
         }
         var problems = await FindProblemsAsync(order, session, cancellationToken);
-        var ofTls = _comparison.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
-        Effects = problems.AllEffects() | ofTls;
+        var tlsEffects = _comparison.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
+        Effects = problems.AllEffects() | tlsEffects;
         return problems;
     }
 
@@ -119,7 +126,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
         var nodes = context.Nodes();
         var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
         var address = nodes.IsEmpty ? null : context.Addresses(context.Self).Host;
-        ReplicaProblem[] ofSettings =
+        ReplicaProblem[] settingProblems =
         [
             .. await SettingFaults.FindAsync(session, address, nodes.Length, cancellationToken),
             .. await SettingFaults.OfCommitsAsync(session, cancellationToken),
@@ -131,9 +138,9 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             .. AsProblems(ProblemCode.ReplicationSlots, [Slots.Problem]),
             .. AsProblems(ProblemCode.Files, [new ServerFolders(context.Files).WhyNoLog()]),
             .. AsProblems(ProblemCode.Tls, [await TlsFiles.FindAsync(session, cancellationToken)]),
-            .. ofSettings,
+            .. settingProblems,
             .. AsProblems(ProblemCode.ReplicationSlots, [.. await UnusedSlots.FindAsync(session, cancellationToken)]),
-            .. AsProblems(ProblemCode.Logins, [_whyClosed]),
+            .. AsProblems(ProblemCode.Logins, [_loginProblem]),
             .. order is Serve ? await FindProblemsOfPrimaryAsync(session, cancellationToken) : [],
         ];
     }
@@ -156,14 +163,14 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
         {
             var reports = await context.ReplicaReports().WaitAsync(cancellationToken);
             var replicas = reports
-                .Where(c => c.Role != ReplicaRole.Primary)
-                .Select(c => c.Copy)
+                .Where(report => report.Role != ReplicaRole.Primary)
+                .Select(report => report.Copy)
                 .Where(ReplicaName.HasSlot);
             list = SyncList.Of(replicas, 1);
             foreach (var copy in list.Copies)
                 await ReplicaSlots.KeepAsync(session, ReplicaSlots.Of(copy), cancellationToken);
         }
-        await _slots.RemoveUnusedAsync(session, list, cancellationToken);
+        await _replicaSlots.RemoveUnusedAsync(session, list, cancellationToken);
     }
 
     private async Task<ReplicaProblem[]> FindProblemsOfPrimaryAsync(
@@ -183,35 +190,41 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     /// revealed its unit.</summary>
     private async Task MaskUnitAsync(CancellationToken cancellationToken)
     {
-        if (_isMasked || maintenance.IsOn || context.Unit is not { } unit)
+        if (_isUnitMasked || maintenance.IsOn || context.Unit is not { } unit)
             return;
         await DistributionUnit.MaskAsync(context, unit, cancellationToken);
-        _isMasked = true;
+        _isUnitMasked = true;
     }
 
+    /// <summary>Compares a replica with its primary, or checks that a primary lets clients in. The result is reused for
+    /// <see cref="CompareInterval"/>, unless settings or roles change.</summary>
     private async Task CompareAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         // Results from the server's other role no longer apply.
-        if (_compared?.IsPrimary != (order is Serve))
-            (_compared, DifferenceFromPrimary, _whyClosed) = (null, null, null);
+        if (_lastComparison?.IsPrimary != (order is Serve))
+            (_lastComparison, DifferenceFromPrimary, _loginProblem) = (null, null, null);
         // A reload may have brought another certificate, and a promotion another primary.
         var loadedAt = await session.OneAsync("select pg_conf_load_time()::text", cancellationToken);
-        var basis = (SettingsRollout.Reloads, loadedAt, (order as Follow)?.Entry);
-        if (_basis != basis && _compared is { } former)
-            _compared = former with { At = 0 };
-        _basis = basis;
-        var (own, ofPrimary) = (SettingsRollout.Report, Primary?.Settings);
+        var inputs = (SettingsRollout.Reloads, loadedAt, (order as Follow)?.Entry);
+        if (_comparisonInputs != inputs && _lastComparison is { } former)
+            _lastComparison = former with { At = 0 };
+        _comparisonInputs = inputs;
+        var (localSettings, primarySettings) = (SettingsRollout.Report, Primary?.Settings);
         // Replica and primary get new lines of cm.cfg one after the other.
-        var other = ofPrimary ?? ReplicaSettings.None;
-        if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", ""))
+        var primaryOrNone = primarySettings ?? ReplicaSettings.None;
+        var isRolloutUnderWay =
+            Primary is not null
+            && localSettings.Used != primaryOrNone.Used
+            && (localSettings.Refused, primaryOrNone.Refused) is ("", "");
+        if (isRolloutUnderWay)
             return;
         var isFresh =
-            _compared is { } last
-            && (last.Own, last.OfPrimary, last.Tls) == (own, ofPrimary, context.Tls())
+            _lastComparison is { } last
+            && (last.Own, last.OfPrimary, last.Tls) == (localSettings, primarySettings, context.Tls())
             && context.Time.GetElapsedTime(last.At) < CompareInterval;
         if (isFresh || Postmaster.Of(context.Files) is not { } server)
             return;
-        _compared = (context.Time.GetTimestamp(), order is Serve, own, ofPrimary, context.Tls());
+        _lastComparison = (context.Time.GetTimestamp(), order is Serve, localSettings, primarySettings, context.Tls());
         using var timeout = new CancellationTokenSource(context.LostAfter, context.Time);
         using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
@@ -224,7 +237,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
                     timeLimit.Token
                 );
             else
-                _whyClosed = await _comparison.WhyClosedAsync(server, session, timeLimit.Token);
+                _loginProblem = await _comparison.WhyClosedAsync(server, session, timeLimit.Token);
         }
         catch (Exception e)
             when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

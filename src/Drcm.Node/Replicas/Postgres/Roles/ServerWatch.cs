@@ -35,26 +35,26 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     private static readonly byte[] TlsRequest = [0, 0, 0, 8, 4, 210, 22, 47];
 
     private readonly LocalSession _session = new(context.Files);
-    private readonly CancellationTokenSource _end = new();
-    private Task<ServerAnswer?>? _poll;
-    private Task _probe = Task.CompletedTask;
-    private (ServerFacts Facts, long At)? _last;
+    private readonly CancellationTokenSource _disposal = new();
+    private Task<ServerAnswer?>? _query;
+    private Task _connectProbe = Task.CompletedTask;
+    private (ServerFacts Facts, long At)? _lastAnswer;
     private Postmaster? _server;
     private long _probedAt;
     private long _polledAt;
-    private TimeSpan _silence;
+    private TimeSpan _unansweredFor;
     private long? _lateAt;
-    private StalledReplicas _replicas = new();
-    private long _replicasAt;
-    private StalledWal _wal = new(context.Time);
-    private SyncList _list = SyncList.Nobody;
+    private StalledReplicas _stalledReplicas = new();
+    private long _replicasCheckedAt;
+    private StalledWal _stalledWal = new(context.Time);
+    private SyncList _syncList = SyncList.Nobody;
 
-    public bool IsHung => _silence >= context.HungAfter();
+    public bool IsHung => _unansweredFor >= context.HungAfter();
 
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
 
     /// <summary>The last poll has got no answer yet.</summary>
-    public bool IsQueryPending => _poll is { IsCompleted: false };
+    public bool IsQueryPending => _query is { IsCompleted: false };
 
     /// <summary>A primary: the replicas that confirm late.</summary>
     public ImmutableArray<string> Late { get; private set; } = [];
@@ -71,54 +71,46 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     {
         if (server != _server)
         {
-            (_server, _last, _silence, _probe, _replicas, Stalled) = (
-                server,
-                null,
-                TimeSpan.Zero,
-                Task.CompletedTask,
-                new(),
-                []
-            );
-            (_lateAt, Late, _wal) = (null, [], new(context.Time));
+            // Observations of the previous postmaster do not apply to this one.
+            (_server, _lastAnswer, _unansweredFor) = (server, null, TimeSpan.Zero);
+            (_connectProbe, _stalledReplicas, Stalled) = (Task.CompletedTask, new(), []);
+            (_lateAt, Late, _stalledWal) = (null, [], new(context.Time));
         }
         if (server is null)
             return null;
-        if (_probe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval)
-            (_probe, _probedAt) = (ProbeAsync(server), context.Time.GetTimestamp());
+        if (_connectProbe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval)
+            (_connectProbe, _probedAt) = (ProbeAsync(server), context.Time.GetTimestamp());
         // A query left from an earlier poll may predate a change of role or primary, so its answer proves no streaming.
-        var isNew = _poll is null or { IsCompleted: true };
-        if (isNew)
-            _poll = AskAsync(progress);
-        await ((Task)_poll!.WaitAsync(PollTimeout, context.Time, cancellationToken)).ConfigureAwait(
+        var isFreshQuery = _query is null or { IsCompleted: true };
+        if (isFreshQuery)
+            _query = QueryServerAsync(progress);
+        await ((Task)_query!.WaitAsync(PollTimeout, context.Time, cancellationToken)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing
         );
         cancellationToken.ThrowIfCancellationRequested();
-        CountSilence(
-            isSilent: !_poll.IsCompleted
-                || _wal.IsStuck
-                || (!_probe.IsCompleted && context.Time.GetElapsedTime(_probedAt) > PollTimeout)
-        );
-        if (_silence > LateAfter)
+        var isConnectOverdue = !_connectProbe.IsCompleted && context.Time.GetElapsedTime(_probedAt) > PollTimeout;
+        CountSilence(isSilent: !_query.IsCompleted || _stalledWal.IsStuck || isConnectOverdue);
+        if (_unansweredFor > LateAfter)
             _lateAt = context.Time.GetTimestamp();
-        if (_poll.IsCompleted && await _poll is { } answer)
+        if (_query.IsCompleted && await _query is { } answer)
         {
-            _last = (answer.Facts, context.Time.GetTimestamp());
-            return isNew ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
+            _lastAnswer = (answer.Facts, context.Time.GetTimestamp());
+            return isFreshQuery ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
         }
         // A busy server may refuse a session, or answer late, and still serves clients.
-        if (_last is { } last && context.Time.GetElapsedTime(last.At) < context.LostAfter)
+        if (_lastAnswer is { } last && context.Time.GetElapsedTime(last.At) < context.LostAfter)
             return new ServerAnswer(last.Facts, []);
-        var facts = new ServerFacts(server.IsPrimary, _last?.Facts.End ?? default, default, false, 0, null);
+        var facts = new ServerFacts(server.IsPrimary, _lastAnswer?.Facts.End ?? default, default, false, 0, null);
         return server.IsReady ? new ServerAnswer(facts, []) : null;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
-        if (_poll is { } open)
+        await _disposal.CancelAsync();
+        if (_query is { } open)
             _ = await open;
         await _session.DisposeAsync();
-        _end.Dispose();
+        _disposal.Dispose();
     }
 
     /// <summary>The elapsed time, capped so that a pause of the whole host does not count as a hung server.</summary>
@@ -126,64 +118,84 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         context.Time.GetElapsedTime(since) is var passed && passed < 2 * PollTimeout ? passed : 2 * PollTimeout;
 
     private void CountSilence(bool isSilent) =>
-        (_silence, _polledAt) = (
-            isSilent ? _silence + CappedTimeSince(_polledAt) : TimeSpan.Zero,
+        (_unansweredFor, _polledAt) = (
+            isSilent ? _unansweredFor + CappedTimeSince(_polledAt) : TimeSpan.Zero,
             context.Time.GetTimestamp()
         );
 
     /// <returns>Null: the answer is an error.</returns>
-    private async Task<ServerAnswer?> AskAsync(OrderProgress progress)
+    private async Task<ServerAnswer?> QueryServerAsync(OrderProgress progress)
     {
-        var end = _end.Token;
+        var cancellationToken = _disposal.Token;
         try
         {
-            var session = await OpenAsync(end);
-            var facts = await ServerFacts.TakeAsync(session, progress.Followed, context.Receiver, end);
-            await _wal.CheckAsync(session, facts, end);
+            var session = await OpenAsync(cancellationToken);
+            var facts = await ServerFacts.TakeAsync(
+                session,
+                progress.FollowedPrimary,
+                context.Receiver,
+                cancellationToken
+            );
+            await _stalledWal.CheckAsync(session, facts, cancellationToken);
             // Commits still wait for the last list during a switchover.
             if (progress.InForceSince is not null || !facts.IsPrimary)
-                _list = progress.List;
+                _syncList = progress.List;
             if (!facts.IsPrimary)
                 return new ServerAnswer(facts, []);
-            var reports = _replicas.IsNew ? await context.ReplicaReports().WaitAsync(end) : [];
-            var replicas = await ServerFacts.ReplicasAsync(session, end);
-            var flushed = replicas.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
-            if (_replicas.IsNew)
+            var reports = _stalledReplicas.IsNew ? await context.ReplicaReports().WaitAsync(cancellationToken) : [];
+            var walSenders = await ServerFacts.ReplicasAsync(session, cancellationToken);
+            var flushed = walSenders
+                .GroupBy(sender => sender.Copy, sender => sender.Flushed)
+                .ToDictionary(sender => sender.Key, sender => sender.Max());
+            if (_stalledReplicas.IsNew)
             {
-                _replicas.Doubt(flushed.ExceptBy(replicas.Where(s => s.IsAwaited).Select(s => s.Copy), s => s.Key));
+                _stalledReplicas.Doubt(
+                    flushed.ExceptBy(
+                        walSenders.Where(sender => sender.IsAwaited).Select(sender => sender.Copy),
+                        sender => sender.Key
+                    )
+                );
                 // A replica that reports streaming but has no WAL sender counts as stalled: the server drops the
                 // connection of a hung replica before the replica notices.
                 var streaming = reports.Where(r => r.Receipt == StreamState.Streaming).Select(r => r.Copy);
-                _replicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
+                _stalledReplicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }
-            (Stalled, _replicasAt) = (
-                _replicas.After(CappedTimeSince(_replicasAt), context.HungAfter(), _list, facts.End.Position, flushed),
+            (Stalled, _replicasCheckedAt) = (
+                _stalledReplicas.After(
+                    CappedTimeSince(_replicasCheckedAt),
+                    context.HungAfter(),
+                    _syncList,
+                    facts.End.Position,
+                    flushed
+                ),
                 context.Time.GetTimestamp()
             );
-            Late = _replicas.Late;
+            Late = _stalledReplicas.Late;
             return new ServerAnswer(
                 facts,
                 [
                     .. progress.List.Copies.Where(copy =>
-                        replicas.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince)
+                        walSenders.Any(sender =>
+                            sender.Copy == copy && sender.IsStreaming && sender.Flushed >= progress.InForceSince
+                        )
                     ),
                 ]
             );
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            _wal = new(context.Time);
+            _stalledWal = new(context.Time);
             return null;
         }
     }
 
-    private async Task<DatabaseSession> OpenAsync(CancellationToken end)
+    private async Task<DatabaseSession> OpenAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                return await _session.GetAsync(end);
+                return await _session.GetAsync(cancellationToken);
             }
             catch (DatabaseException e) when (e.IsTimeout)
             {
@@ -192,9 +204,11 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         }
     }
 
+    /// <summary>Completes when the postmaster answers a new connection. An open session would not show that it
+    /// hangs.</summary>
     private async Task ProbeAsync(Postmaster server)
     {
-        var end = _end.Token;
+        var cancellationToken = _disposal.Token;
         try
         {
             EndPoint endPoint =
@@ -205,9 +219,9 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
                     )
                     : new UnixDomainSocketEndPoint(server.SocketFile);
             using var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(endPoint, end);
-            _ = await socket.SendAsync(TlsRequest, end);
-            _ = await socket.ReceiveAsync(new byte[1], end);
+            await socket.ConnectAsync(endPoint, cancellationToken);
+            _ = await socket.SendAsync(TlsRequest, cancellationToken);
+            _ = await socket.ReceiveAsync(new byte[1], cancellationToken);
         }
         catch (Exception e)
             when (e is SocketException or IOException or ArgumentException or OperationCanceledException)

@@ -17,12 +17,12 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
 {
     /// <summary>How long a replica waits for each replica whose name sorts before its own, which may hang or be in
     /// maintenance.</summary>
-    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TurnLength = TimeSpan.FromSeconds(10);
 
     /// <summary>Lists the settings that wait for a restart, and whether each lowers a limit. A limit that drcm has
     /// raised on the command line is not marked as pending. A setting that was added and removed again stays
     /// marked.</summary>
-    private static readonly string PendingNames = $"""
+    private static readonly string PendingRestartQuery = $"""
         select name, wanted < setting::numeric from (
           select s.name, s.setting, case when coalesce(f.setting, boot_val) ~ '^[0-9]+$'
             then coalesce(f.setting, boot_val)::numeric end as wanted
@@ -39,7 +39,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
 
     private readonly SettingsTrial _trial = new(context);
     private (string Digest, TimeSpan Since) _wanted = ("", default);
-    private volatile TaskCompletionSource<string?>? _reload;
+    private volatile TaskCompletionSource<string?>? _reloadRequest;
 
     /// <summary>The state of this server's settings, as far as it is known without the primary.</summary>
     public ReplicaSettings Report { get; private set; } = ReplicaSettings.None;
@@ -48,10 +48,11 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
     /// soon.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>At the next <see cref="KeepAsync"/>, the server tries the lines of cm.cfg with its other files, even if
-    /// no other server has, or if they have failed before.</summary>
+    /// <summary>At the next <see cref="ApplyIfDueAsync"/>, the server tries the lines of cm.cfg with its other files,
+    /// even if no other server has, or if they have failed before.</summary>
     /// <returns>Why they have failed; null: the server uses them.</returns>
-    public Task<string?> ReloadAsync() => (_reload ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    public Task<string?> ReloadAsync() =>
+        (_reloadRequest ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     /// <summary>How often an operator has had the server read its files.</summary>
     public int Reloads { get; private set; }
@@ -59,98 +60,109 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
     /// <summary>Gives a new replica the lines of cm.cfg without a trial if another server uses them, so that it needs
     /// no restart for them.</summary>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public async Task BeginAsync(CancellationToken cancellationToken)
+    public async Task AdoptProvenSettingsAsync(CancellationToken cancellationToken)
     {
-        var (file, wanted) = (context.Settings, context.WantedSettings());
-        if (file.Accepted != SharedSettings.None || wanted == SharedSettings.None || file.Refused is not null)
+        var (settingsFile, wanted) = (context.Settings, context.WantedSettings());
+        if (
+            settingsFile.Accepted != SharedSettings.None
+            || wanted == SharedSettings.None
+            || settingsFile.Refused is not null
+        )
             return;
-        if ((await OthersAsync(cancellationToken)).Any(c => c.Settings?.Used == wanted.Digest))
-            file.Kept = file.Kept with { Accepted = wanted };
+        if ((await ReportsOfOthersAsync(cancellationToken)).Any(c => c.Settings?.Used == wanted.Digest))
+            settingsFile.Kept = settingsFile.Kept with { Accepted = wanted };
     }
 
     /// <summary>Tries new lines if it is this server's turn or an operator has asked, and updates the report.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public async Task KeepAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
+    public async Task ApplyIfDueAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (file, wanted, asked) = (context.Settings, context.WantedSettings(), _reload);
+        var (settingsFile, wanted, reloadRequest) = (context.Settings, context.WantedSettings(), _reloadRequest);
         if (wanted.Digest != _wanted.Digest)
             _wanted = (wanted.Digest, MonotonicClock.Now);
-        if (file.Refused?.Digest != wanted.Digest)
-            file.Refused = null;
-        var others = wanted == file.Accepted ? [] : await OthersAsync(cancellationToken);
+        if (settingsFile.Refused?.Digest != wanted.Digest)
+            settingsFile.Refused = null;
+        var others = wanted == settingsFile.Accepted ? [] : await ReportsOfOthersAsync(cancellationToken);
         RefusedSettings? refused = null;
-        if (!maintenance.IsOn && (asked is not null || (wanted != file.Accepted && IsDue(order, others))))
+        if (
+            !maintenance.IsOn
+            && (reloadRequest is not null || (wanted != settingsFile.Accepted && IsTurnToTry(order, others)))
+        )
         {
             refused = await _trial.RunAsync(wanted, session, cancellationToken);
             // If lines that were already accepted fail, the fault is in the administrator's own files.
-            file.Refused = wanted == file.Accepted ? null : refused;
+            settingsFile.Refused = wanted == settingsFile.Accepted ? null : refused;
         }
         await UpdateReportAsync(session, cancellationToken);
+        var lacksReplicaForTrial =
+            wanted != settingsFile.Accepted && order is Serve && !others.Any(IsStreamingReplica) && !maintenance.IsOn;
         Fault =
-            file.Refused is { } lasting
+            settingsFile.Refused is { } refusal
                 ? "it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: "
-                    + $"{lasting.Why}"
-            : wanted != file.Accepted && order is Serve && !others.Any(IsStreamingReplica) && !maintenance.IsOn
+                    + $"{refusal.Why}"
+            : lacksReplicaForTrial
                 ? "no replica can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
             : null;
-        if (asked is null)
+        if (reloadRequest is null)
             return;
-        _reload = null;
+        _reloadRequest = null;
         Reloads++;
-        asked.SetResult(maintenance.IsOn ? "it is in maintenance" : refused?.Why);
+        reloadRequest.SetResult(maintenance.IsOn ? "it is in maintenance" : refused?.Why);
     }
 
     private static bool IsStreamingReplica(ReplicaReport report) =>
         report is { Role: ReplicaRole.Standby, Receipt: StreamState.Streaming };
 
-    private bool IsDue(ReplicaOrder order, ReplicaReport[] others)
+    /// <summary>Whether this server may try the new lines now: another server uses them, or this one is the first to
+    /// try. A primary goes first only if it is the only node.</summary>
+    private bool IsTurnToTry(ReplicaOrder order, ReplicaReport[] others)
     {
         var (digest, now) = (_wanted.Digest, MonotonicClock.Now);
         if (context.Settings.Refused is { } refused)
             return now >= refused.RetryAt;
-        var known = others
+        var settingsOfOthers = others
             .Where(c => c.Role != ReplicaRole.Down)
             .Select(c => c.Settings ?? ReplicaSettings.None)
             .ToArray();
-        if (digest.Length > 0 && known.Any(s => s.Refused == digest))
+        if (digest.Length > 0 && settingsOfOthers.Any(s => s.Refused == digest))
             return false;
-        if (known.Any(s => s.Used == digest))
+        if (settingsOfOthers.Any(s => s.Used == digest))
             return true;
         if (order is Serve)
             return context.IsOnlyReplica();
         // Nobody has tried the lines yet. The replicas take turns in the order of their names.
-        var before = others.Count(c =>
+        var replicasAhead = others.Count(c =>
             IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.StateFile.Stored.Name) < 0
         );
-        return now - _wanted.Since >= before * Turn;
+        return now - _wanted.Since >= replicasAhead * TurnLength;
     }
 
     private async Task UpdateReportAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        var file = context.Settings;
-        var pending = await session.AskAsync(PendingNames, cancellationToken);
+        var settingsFile = context.Settings;
+        var pending = await session.AskAsync(PendingRestartQuery, cancellationToken);
         string[] names = [.. pending.Select(row => row[0]!)];
-        if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == file.Accepted.Digest)
+        if (await session.OneAsync(SettingsTrial.DigestInUse, cancellationToken) == settingsFile.Accepted.Digest)
         {
             // The server works with these lines, so they become the fallbacks for a later start that fails.
-            var kept = file.Kept;
-            file.Kept = kept with
+            var kept = settingsFile.Kept;
+            settingsFile.Kept = kept with
             {
                 Loaded = kept.Accepted.With(kept.Loaded, names),
-                Started = file.OfStart ?? kept.Started,
+                Started = settingsFile.AtLastStart ?? kept.Started,
             };
         }
         Report = new ReplicaSettings(
-            file.Accepted.Digest,
-            file.Refused?.Digest ?? "",
+            settingsFile.Accepted.Digest,
+            settingsFile.Refused?.Digest ?? "",
             ReplicaSettings.ListOf(names),
             Differing: "",
             HasLowerLimit: pending.Exists(row => row[1] == "t")
         );
     }
 
-    private async Task<ReplicaReport[]> OthersAsync(CancellationToken cancellationToken) =>
+    private async Task<ReplicaReport[]> ReportsOfOthersAsync(CancellationToken cancellationToken) =>
         [
             .. (await context.ReplicaReports().WaitAsync(cancellationToken)).Where(c =>
                 c.Copy != context.StateFile.Stored.Name

@@ -22,12 +22,17 @@ internal sealed class SettingsTrial(ReplicaContext context)
 
     /// <summary>Finds the errors that make <c>pg_hba.conf</c> unusable. A line that can never match has an error, too,
     /// but does not keep the file from being used.</summary>
-    private const string BadAccess =
+    private const string HbaErrorsQuery =
         "select coalesce(error, 'a line is incomplete') from pg_hba_file_rules where type is null";
 
     public const string DigestInUse = $"select coalesce(current_setting('{SharedSettings.DigestName}', true), '')";
 
-    private readonly DatabaseSettings _files = new(context.Files, context.Nodes, context.Settings, context.Tls);
+    private readonly DatabaseSettings _serverSettings = new(
+        context.Files,
+        context.Nodes,
+        context.Settings,
+        context.Tls
+    );
     private readonly DatabaseServer _server = new(context.Files);
 
     /// <summary>Checks all files with these lines, has the server read them, and opens a new session.</summary>
@@ -40,25 +45,25 @@ internal sealed class SettingsTrial(ReplicaContext context)
         CancellationToken cancellationToken
     )
     {
-        var (file, isReloaded) = (context.Settings, false);
-        file.OnTrial = lines;
+        var (settingsFile, isReloaded) = (context.Settings, false);
+        settingsFile.OnTrial = lines;
         try
         {
-            _ = _files.WriteIncluded();
-            if (await WhyNotReadAsync(session, cancellationToken) is { } wrong)
-                return new RefusedSettings(lines.Digest, wrong, MonotonicClock.Now + RetryPause);
+            _ = _serverSettings.WriteIncluded();
+            if (await WhyInvalidAsync(session, cancellationToken) is { } whyInvalid)
+                return new RefusedSettings(lines.Digest, whyInvalid, MonotonicClock.Now + RetryPause);
             isReloaded = true;
             var log = new ServerLog(context.Files);
             _server.Reload();
             if ((await WhyNoSessionAsync(lines, cancellationToken) ?? log.WhyNoTls()) is { } why)
                 return new RefusedSettings(lines.Digest, why);
-            file.Kept = file.Kept with { Accepted = lines };
+            settingsFile.Kept = settingsFile.Kept with { Accepted = lines };
             return null;
         }
         finally
         {
-            file.OnTrial = null;
-            if (_files.WriteIncluded() && isReloaded)
+            settingsFile.OnTrial = null;
+            if (_serverSettings.WriteIncluded() && isReloaded)
                 _server.Reload();
         }
     }
@@ -69,38 +74,40 @@ internal sealed class SettingsTrial(ReplicaContext context)
     /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task StartAsync(Func<Task> start)
     {
-        var file = context.Settings;
+        var settingsFile = context.Settings;
         try
         {
             await start();
-            file.OfStart = file.Accepted;
+            settingsFile.AtLastStart = settingsFile.Accepted;
         }
         catch (DatabaseException e)
         {
-            var (kept, wanted) = (file.Kept, context.WantedSettings());
-            SharedSettings[] others = [wanted, kept.Loaded, kept.Started with { Access = kept.Accepted.Access }];
-            foreach (var lines in others.Except([kept.Accepted]).Where(l => l.Digest != file.Refused?.Digest))
+            var (kept, wanted) = (settingsFile.Kept, context.WantedSettings());
+            SharedSettings[] fallbacks = [wanted, kept.Loaded, kept.Started with { Access = kept.Accepted.Access }];
+            foreach (
+                var lines in fallbacks.Except([kept.Accepted]).Where(l => l.Digest != settingsFile.Refused?.Digest)
+            )
             {
-                if (!await StartsAsync(lines, start))
+                if (!await TryStartWithAsync(lines, start))
                     continue;
-                (file.Kept, file.OfStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
+                (settingsFile.Kept, settingsFile.AtLastStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
                 if (lines == wanted)
                     return;
-                file.Refused = new RefusedSettings(wanted.Digest, e.Message);
+                settingsFile.Refused = new RefusedSettings(wanted.Digest, e.Message);
                 context.Notice($"{context.Database}: PostgreSQL runs with its former settings, because {e.Message}");
                 return;
             }
-            _ = BestEffort.Do(() => _files.WriteIncluded());
+            _ = BestEffort.Do(() => _serverSettings.WriteIncluded());
             throw;
         }
     }
 
-    private async Task<bool> StartsAsync(SharedSettings lines, Func<Task> start)
+    private async Task<bool> TryStartWithAsync(SharedSettings lines, Func<Task> start)
     {
         context.Settings.OnTrial = lines;
         try
         {
-            _ = _files.WriteIncluded();
+            _ = _serverSettings.WriteIncluded();
             await start();
             return true;
         }
@@ -114,7 +121,7 @@ internal sealed class SettingsTrial(ReplicaContext context)
         }
     }
 
-    private async Task<string?> WhyNotReadAsync(DatabaseSession session, CancellationToken cancellationToken)
+    private async Task<string?> WhyInvalidAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         try
         {
@@ -127,7 +134,7 @@ internal sealed class SettingsTrial(ReplicaContext context)
             // The line in drcm's own file would not help an administrator.
             return e.Message.Split($" in file \"{context.Files.SharedSettings}\"")[0];
         }
-        return await session.OneAsync(BadAccess, cancellationToken) is { } error ? $"pg_hba: {error}" : null;
+        return await session.OneAsync(HbaErrorsQuery, cancellationToken) is { } error ? $"pg_hba: {error}" : null;
     }
 
     private async Task<string?> WhyNoSessionAsync(SharedSettings lines, CancellationToken cancellationToken)

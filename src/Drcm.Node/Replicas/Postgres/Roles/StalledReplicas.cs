@@ -12,18 +12,18 @@ internal sealed class StalledReplicas
     /// streams.</summary>
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
-    private readonly Dictionary<string, (long Flushed, TimeSpan Still)> _replicas = [];
+    private readonly Dictionary<string, (long Flushed, TimeSpan UnconfirmedFor)> _replicas = [];
 
     /// <summary>How much longer each replica counts as late.</summary>
-    private readonly Dictionary<string, TimeSpan> _late = [];
+    private readonly Dictionary<string, TimeSpan> _lateTimeLeft = [];
 
-    private readonly HashSet<string> _doubted = [];
+    private readonly HashSet<string> _presumedStalled = [];
 
     /// <summary>The primary has not been polled yet.</summary>
     public bool IsNew { get; private set; } = true;
 
     /// <summary>The replicas that are unusually slow to confirm. Only the status uses them.</summary>
-    public ImmutableArray<string> Late => [.. _late.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
+    public ImmutableArray<string> Late => [.. _lateTimeLeft.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
     /// <summary>Counts these replicas as stalled until they confirm more, or have all WAL. A daemon that starts beside
     /// a running primary does not know why they are missing from the list.</summary>
@@ -32,58 +32,63 @@ internal sealed class StalledReplicas
         foreach (var (replica, position) in flushed)
         {
             _replicas[replica] = (position, TimeSpan.Zero);
-            _doubted.Add(replica);
+            _presumedStalled.Add(replica);
         }
     }
 
     /// <summary>Takes the result of one poll.</summary>
-    /// <param name="passed">Time since the last call.</param>
-    /// <param name="end">End of the primary's flushed WAL.</param>
+    /// <param name="elapsed">Time since the last call.</param>
+    /// <param name="primaryWalEnd">End of the primary's flushed WAL.</param>
     /// <param name="flushed">What each connected replica has confirmed.</param>
     /// <returns>The stalled replicas. They stay so outside of the list, until they confirm something.</returns>
     public ImmutableArray<string> After(
-        TimeSpan passed,
-        TimeSpan limit,
+        TimeSpan elapsed,
+        TimeSpan hangTimeout,
         SyncList list,
-        long end,
+        long primaryWalEnd,
         IReadOnlyDictionary<string, long> flushed
     )
     {
         IsNew = false;
         foreach (var replica in list == SyncList.Closed ? [] : list.Copies)
             _ = _replicas.TryAdd(replica, default);
-        foreach (var (replica, (before, still)) in _replicas.ToArray())
+        foreach (var (replica, (flushedBefore, unconfirmedFor)) in _replicas.ToArray())
         {
             var isConnected = flushed.TryGetValue(replica, out var position);
-            var hasConfirmed = isConnected && (position > before || position >= end);
-            if (hasConfirmed && _doubted.Contains(replica))
+            var hasConfirmed = isConnected && (position > flushedBefore || position >= primaryWalEnd);
+            if (hasConfirmed && _presumedStalled.Contains(replica))
                 _replicas.Remove(replica);
             else if (hasConfirmed)
                 _replicas[replica] = (position, TimeSpan.Zero);
-            else if (!isConnected && !list.Copies.Contains(replica) && IsOver(replica, still))
+            else if (!isConnected && !list.Copies.Contains(replica) && MayForget(replica, unconfirmedFor))
                 _replicas.Remove(replica);
             else
-                _replicas[replica] = (before, still + passed);
+                _replicas[replica] = (flushedBefore, unconfirmedFor + elapsed);
         }
-        _doubted.IntersectWith(_replicas.Keys);
-        foreach (var (replica, left) in _late.ToArray())
+        _presumedStalled.IntersectWith(_replicas.Keys);
+        foreach (var (replica, left) in _lateTimeLeft.ToArray())
         {
-            if (left > passed)
-                _late[replica] = left - passed;
+            if (left > elapsed)
+                _lateTimeLeft[replica] = left - elapsed;
             else
-                _late.Remove(replica);
+                _lateTimeLeft.Remove(replica);
         }
         // A replica without a connection reports that itself.
         foreach (
-            var (replica, _) in _replicas.Where(c =>
-                c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key)
+            var (replica, _) in _replicas.Where(entry =>
+                entry.Value.UnconfirmedFor > ServerWatch.LateAfter && flushed.ContainsKey(entry.Key)
             )
         )
-            _late[replica] = ServerWatch.LateFor;
-        var stalled = _replicas.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
+            _lateTimeLeft[replica] = ServerWatch.LateFor;
+        var stalled = _replicas
+            .Where(entry => entry.Value.UnconfirmedFor >= hangTimeout)
+            .Select(entry => entry.Key)
+            .Union(_presumedStalled);
         return [.. stalled.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
-        bool IsOver(string replica, TimeSpan still) =>
-            still < limit ? !_doubted.Contains(replica) : still - limit > ForgetAfter;
+        bool MayForget(string replica, TimeSpan unconfirmedFor) =>
+            unconfirmedFor < hangTimeout
+                ? !_presumedStalled.Contains(replica)
+                : unconfirmedFor - hangTimeout > ForgetAfter;
     }
 }

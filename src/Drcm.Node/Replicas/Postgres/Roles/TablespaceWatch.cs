@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Notices a missing tablespace, such as one whose disk is not mounted, for the replica's reports.</summary>
 internal sealed class TablespaceWatch(DatabaseFiles files)
 {
-    private long? _since;
+    private long? _missingSince;
 
     /// <summary>What is missing, with the remedy; null: nothing was at the last check.</summary>
     public string? Problem { get; private set; }
@@ -13,12 +13,12 @@ internal sealed class TablespaceWatch(DatabaseFiles files)
     /// <summary>Checks the tablespaces. On a primary, a missing one causes a failover, so it counts only after the time
     /// that <c>DROP TABLESPACE</c> may take.</summary>
     /// <returns>Whether one is missing.</returns>
-    public bool Look(bool isPrimary)
+    public bool CheckForMissing(bool isPrimary)
     {
         var why = TablespaceLink.WhyLacking(files);
-        _since = why is null ? null : _since ?? files.Time.GetTimestamp();
-        var isNew = _since is { } since && files.Time.GetElapsedTime(since) < TablespaceLink.DropTime;
-        Problem = isPrimary && isNew ? null : why;
+        _missingSince = why is null ? null : _missingSince ?? files.Time.GetTimestamp();
+        var mayBeDropping = _missingSince is { } since && files.Time.GetElapsedTime(since) < TablespaceLink.DropTime;
+        Problem = isPrimary && mayBeDropping ? null : why;
         return Problem is not null;
     }
 }

@@ -7,24 +7,24 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// pending request of <c>drcm postgres reinit</c>.</summary>
 /// <remarks>An order is what the cluster log demands of this server, such as to follow a primary. It is retried until
 /// it succeeds. A replica answers a takeover by reporting the final end of its WAL.</remarks>
-/// <param name="progressed">Called when <see cref="Progress"/> has changed.</param>
-internal sealed class WorkState(TimeProvider time, Action progressed)
+/// <param name="onProgress">Called when <see cref="ReportedProgress"/> has changed.</param>
+internal sealed class WorkState(TimeProvider time, Action onProgress)
 {
     /// <summary>The answer to a reinit that another order has interrupted.</summary>
-    public const string Interrupted = "the primary has changed or stopped meanwhile; repeat the command";
+    public const string ReinitInterrupted = "the primary has changed or stopped meanwhile; repeat the command";
 
-    private TaskCompletionSource<string?>? _replacement;
+    private TaskCompletionSource<string?>? _reinitRequest;
     private volatile ReplicaProblem[] _orderProblems = [];
     private volatile ReplicaProblem[] _checkProblems = [];
 
     /// <summary>The progress of the newest order. Reports read it at any time.</summary>
-    public OrderProgress Progress
+    public OrderProgress ReportedProgress
     {
         get;
         set
         {
             field = value;
-            progressed();
+            onProgress();
         }
     } = new(LogIndex.None);
 
@@ -34,10 +34,10 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
         get
         {
             var orderProblems = _orderProblems;
-            var ofStart = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
+            var startEffects = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
             return
             [
-                .. ReplicaProblem.IfAny(ProblemCode.OrderFailed, ProblemEffects.HindersOrder | ofStart, LastError),
+                .. ReplicaProblem.IfAny(ProblemCode.OrderFailed, ProblemEffects.HindersOrder | startEffects, LastError),
                 .. orderProblems,
                 .. _checkProblems.Where(found => !orderProblems.Any(listed => listed == Hindering(found))),
                 .. ReplicaProblem.IfAny(
@@ -59,11 +59,11 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     public bool IsErrorOfStart { get; set; }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
-    public double Copied { get; set; }
+    public double BackupProgress { get; set; }
 
     /// <summary>The pause in which this replica lets others answer a takeover first; null: it does not, or the takeover
     /// has ended.</summary>
-    public (long Since, TimeSpan Time)? Pause { get; set; }
+    public (long Since, TimeSpan Time)? TakeoverPause { get; set; }
 
     /// <summary>Why the newest promotion has failed; null: the replica has served or followed since.</summary>
     public string? FailedPromotion { get; set; }
@@ -71,7 +71,7 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// <summary>Completes when the primary has stopped in a switchover, or after a timeout. The report waits for that,
     /// because the floating address moves after the report. A client whose connection the kernel has accepted would
     /// otherwise never learn that the server has ended.</summary>
-    public Task PortClosed { get; set; } = Task.CompletedTask;
+    public Task SwitchoverStop { get; set; } = Task.CompletedTask;
 
     /// <summary>A failed promotion that stays a warning for a while, even after the replica works again.</summary>
     public PromotionFailure RecentPromotionFailure { get; } = new(time);
@@ -79,27 +79,27 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
     public bool HasOtherDatabase { get; set; }
 
-    public bool IsReinitRequested => _replacement is not null;
+    public bool IsReinitRequested => _reinitRequest is not null;
 
     /// <summary>Registers an operator's request for a new base backup. The next attempt at an order takes it.</summary>
     /// <returns>Why the data were not replaced; null: they were.</returns>
     public Task<string?> RequestReinitAsync() =>
-        (_replacement ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        (_reinitRequest ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     /// <returns>Null: there is no request.</returns>
-    public TaskCompletionSource<string?>? TakeReinitRequest() => Interlocked.Exchange(ref _replacement, null);
+    public TaskCompletionSource<string?>? TakeReinitRequest() => Interlocked.Exchange(ref _reinitRequest, null);
 
     /// <summary>Records the progress of a base backup. Clears the error of an attempt that failed at once, because this
     /// one has come further.</summary>
-    public void Copies(double part)
+    public void RecordBackupProgress(double part)
     {
-        Copied = part;
+        BackupProgress = part;
         if (part > 0 && !IsErrorCostly)
             LastError = null;
     }
 
     /// <summary>Records why the present attempt waits, and clears the error of the attempt before.</summary>
-    public void WaitsFor(string why)
+    public void SetWaitReason(string why)
     {
         _orderProblems = [new(ProblemCode.OrderWaits, ProblemEffects.HindersOrder, why)];
         LastError = null;

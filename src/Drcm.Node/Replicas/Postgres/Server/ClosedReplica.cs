@@ -44,7 +44,7 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     /// <summary>The position from which the replica needs WAL. After a rewind it is in <c>backup_label</c>, which stays
     /// until the server has read its first record.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
-    public async Task<long> NeededAsync(CancellationToken cancellationToken) =>
+    public async Task<long> FindNeededPositionAsync(CancellationToken cancellationToken) =>
         files.Owner.TextOf(files.BackupLabel) is var label
         && label.StartsWith(BackupStart, StringComparison.Ordinal)
         && WalText.Position(label[BackupStart.Length..].Split(' ')[0]) is { } start

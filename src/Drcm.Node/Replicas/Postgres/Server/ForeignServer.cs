@@ -13,7 +13,7 @@ internal sealed class ForeignServer(ReplicaContext context, DatabaseServer serve
     {
         if (server.Running is not { } running || running.IsOwn(context.Files))
             return;
-        maintenance.RefuseChange();
+        maintenance.ThrowIfOn();
         new FormerServer(context).Note(running);
         if (running.Unit() is { } unit)
             await DistributionUnit.MaskAsync(context, unit, cancellationToken);

@@ -25,9 +25,9 @@ internal sealed record UpgradeNote(
 
 /// <summary>Stores the state of a major upgrade of PostgreSQL in drcm's state directory, so that the node can complete
 /// or undo it after a power cut.</summary>
-internal sealed class UpgradeStateFile(ReplicaStateFile memory)
+internal sealed class UpgradeStateFile(ReplicaStateFile replicaState)
 {
-    private readonly string _path = $"{memory.Path}@upgrade";
+    private readonly string _path = $"{replicaState.Path}@upgrade";
 
     /// <summary>Null: there is no upgrade.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -86,7 +86,7 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
             FoldersOf(former.Owner).Remove(folder => folder.Path == UpgradePlaces.WorkOf(note.Data));
             safety.SetAside(row.Id.ToString(), note.FormerData, $"they are from before the upgrade to {cluster}");
         }
-        memory.Take(note.Copy.Length > 0 ? note.Copy : memory.NewName());
+        replicaState.AdoptName(note.Copy.Length > 0 ? note.Copy : replicaState.NewName());
         Forget();
         notice(
             $"{cluster} is in use, and {note.FormerData} stays until you delete it"

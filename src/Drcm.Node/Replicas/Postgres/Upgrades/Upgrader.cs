@@ -33,33 +33,33 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
 
     private readonly DatabaseFiles _files = context.Files;
     private readonly UpgradeStateFile _stateFile = new(context.StateFile);
-    private readonly CancellationTokenSource _end = new();
+    private readonly CancellationTokenSource _disposal = new();
 
     /// <summary>The lock on the new cluster. No order waits for it.</summary>
     private readonly SemaphoreSlim _newClusterLock = new(1);
-    private volatile CancellationTokenSource? _running;
+    private volatile CancellationTokenSource? _cancelUpgrade;
     private volatile Prepared? _prepared;
 
     private OwnFolders Folders => _stateFile.FoldersOf(_files.Owner);
 
     public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
-        WithLockAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_end.Token));
+        WithNewClusterLockAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_disposal.Token));
 
     public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) =>
-        WithLockAsync(async () =>
+        WithNewClusterLockAsync(async () =>
         {
             var places = PlacesOf(goal);
-            var facts = await new UpgradeCheck(context, places, Folders).RunAsync(_end.Token);
-            await RemoveAsync();
+            var facts = await new UpgradeCheck(context, places, Folders).RunAsync(_disposal.Token);
+            await RemoveNewClusterAsync();
             var unit = context.Unit is null ? null : DistributionUnit.Of(places.Cluster);
-            var masked = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
-            _stateFile.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
-            if (masked.Length > 0)
-                await DistributionUnit.MaskAsync(context, masked, _end.Token);
+            var unitToMask = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
+            _stateFile.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: unitToMask));
+            if (unitToMask.Length > 0)
+                await DistributionUnit.MaskAsync(context, unitToMask, _disposal.Token);
             var cluster = new NewCluster(context, places, Folders);
-            var (files, role) = await cluster.MakeAsync(_end.Token);
+            var (files, role) = await cluster.MakeAsync(_disposal.Token);
             var program = new PgUpgrade(_files, files, places.Work, role);
-            await program.CheckAsync(_end.Token);
+            await program.CheckAsync(_disposal.Token);
             // Without drcm's settings, the empty cluster cannot be mistaken for this node's data of the database.
             DatabaseSettings.Remove(files);
             _prepared = new Prepared(goal, files, program);
@@ -68,64 +68,64 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         });
 
     public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) =>
-        WithLockAsync(async () =>
+        WithNewClusterLockAsync(async () =>
         {
             if (_prepared is not { } prepared || prepared.Goal != goal || _stateFile.Note is not { Copy: "" } note)
                 throw new DatabaseException("its daemon has restarted since the checks");
             _prepared = null;
-            var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+            var running = _cancelUpgrade = CancellationTokenSource.CreateLinkedTokenSource(_disposal.Token);
             var began = context.Time.GetTimestamp();
             while (stoppedAfter() is null && context.Time.GetElapsedTime(began) < StopTimeout)
                 await Task.Delay(PollInterval, context.Time, running.Token);
             await dataLock.WaitAsync(running.Token);
             try
             {
-                if (stoppedAfter()?.Value != goal.After || context.StateFile.Stored.Used.Value != goal.After)
+                if (stoppedAfter()?.Value != goal.After || context.StateFile.Stored.UsedPromotion.Value != goal.After)
                     throw new DatabaseException("the database is not stopped, or has had another primary");
                 if (!ControlFile.Of(_files).IsStoppedPrimary)
                     throw new DatabaseException("it has not stopped in order");
                 // A checkpoint before the stored WAL position means that somebody has restored older data (rule 7).
-                if (ControlFile.Of(_files).Checkpoint < context.StateFile.Stored.Known.Position)
+                if (ControlFile.Of(_files).Checkpoint < context.StateFile.Stored.DurableWalEnd.Position)
                     throw new DatabaseException("its data are older than those with which it has served");
                 return await UpgradeAsync(prepared, note with { Copy = context.StateFile.NewName() }, running.Token);
             }
             finally
             {
-                _running = null;
+                _cancelUpgrade = null;
                 dataLock.Release();
             }
         });
 
-    public Task DiscardAsync() => WithLockAsync(RemoveAsync);
+    public Task DiscardAsync() => WithNewClusterLockAsync(RemoveNewClusterAsync);
 
     /// <summary>Cancels a running upgrade, so that it releases the lock on the data directory.</summary>
-    public Task CancelAsync() => _running?.CancelAsync() ?? Task.CompletedTask;
+    public Task CancelAsync() => _cancelUpgrade?.CancelAsync() ?? Task.CompletedTask;
 
     /// <summary>Removes the new cluster of an upgrade that the completed order has made obsolete.</summary>
     public async Task RemoveObsoleteAsync(ReplicaOrder order)
     {
         // A takeover must not wait for the deletion.
         if (order is StopManaging)
-            await TidyAsync(long.MaxValue);
+            await RemoveIfPreparedBeforeAsync(long.MaxValue);
         else if (order is (Serve or Follow) and { History: [.., var last] } && _stateFile.Note?.After < last.At.Value)
-            _ = Task.Run(() => TidyAsync(last.At.Value), CancellationToken.None);
+            _ = Task.Run(() => RemoveIfPreparedBeforeAsync(last.At.Value), CancellationToken.None);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync();
+        await _disposal.CancelAsync();
         await _newClusterLock.WaitAsync();
         _newClusterLock.Release();
     }
 
     private UpgradePlaces PlacesOf(UpgradeGoal goal) => new(_files, context.Cluster, goal.Version);
 
-    private async Task<T> WithLockAsync<T>(Func<Task<T>> work)
+    private async Task<T> WithNewClusterLockAsync<T>(Func<Task<T>> work)
     {
         await _newClusterLock.WaitAsync();
         try
         {
-            _end.Token.ThrowIfCancellationRequested();
+            _disposal.Token.ThrowIfCancellationRequested();
             return await work();
         }
         catch (OperationCanceledException e)
@@ -146,7 +146,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         {
             // Record a promotion in progress. After a power cut, the missing standby.signal would otherwise look like a
             // promotion by hand (rule 9).
-            context.StateFile.Use(context.StateFile.Stored.Used);
+            context.StateFile.BeginPromotion(context.StateFile.Stored.UsedPromotion);
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
             NewCluster.WriteSettings(context, files);
             await prepared.Program.RunAsync(token);
@@ -182,13 +182,16 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             return;
         await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
         await new DatabaseServer(_files).StopAtOnceAsync();
-        var (control, other) = (Path.Combine(_files.Data, ControlFile.Name), Path.Combine(note.Data, ControlFile.Name));
+        var (formerControlFile, newControlFile) = (
+            Path.Combine(_files.Data, ControlFile.Name),
+            Path.Combine(note.Data, ControlFile.Name)
+        );
         _files.Owner.Do(() =>
         {
-            if (File.Exists(other))
-                SiblingFolders.Move(other, $"{other}.old");
-            if (!File.Exists(control))
-                SiblingFolders.Move($"{control}.old", control);
+            if (File.Exists(newControlFile))
+                SiblingFolders.Move(newControlFile, $"{newControlFile}.old");
+            if (!File.Exists(formerControlFile))
+                SiblingFolders.Move($"{formerControlFile}.old", formerControlFile);
         });
         new DatabaseServer(_files).WriteStandbySignal();
         context.StateFile.EndPromotion();
@@ -199,13 +202,15 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     /// <summary>Removes a new cluster that was prepared before this promotion, unless another step holds its
     /// lock.</summary>
     /// <param name="promotion">Log index of the newest promotion of the former version.</param>
-    private async Task TidyAsync(long promotion)
+    private async Task RemoveIfPreparedBeforeAsync(long promotion)
     {
         if (_newClusterLock.CurrentCount == 0)
             return;
         try
         {
-            _ = await WithLockAsync(async () => _stateFile.Note?.After < promotion && await RemoveAsync());
+            _ = await WithNewClusterLockAsync(async () =>
+                _stateFile.Note?.After < promotion && await RemoveNewClusterAsync()
+            );
         }
         catch (Exception e) when (e is DatabaseException or IOException)
         {
@@ -214,7 +219,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     }
 
     /// <returns>False: there was no new cluster.</returns>
-    private async Task<bool> RemoveAsync()
+    private async Task<bool> RemoveNewClusterAsync()
     {
         _prepared = null;
         if (_stateFile.Note is not { } note)

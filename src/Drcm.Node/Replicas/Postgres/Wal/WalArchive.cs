@@ -37,14 +37,14 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>How long a former primary repeats its last mark, so that the next primary sees it.</summary>
     private static readonly TimeSpan LastMarkTime = TimeSpan.FromSeconds(10);
 
-    private readonly ArchiveMarkFile _file = new($"{context.StateFile.Path}@archive");
+    private readonly ArchiveMarkFile _markFile = new($"{context.StateFile.Path}@archive");
     private readonly ArchiveQueue _queue = new(context.Files);
 
     private long? _stoppedAt;
     private long? _promotedAt;
 
     /// <summary>The newest stored mark. Reports may read it at any time.</summary>
-    public ArchiveMark? Mark => _file.Mark;
+    public ArchiveMark? Mark => _markFile.Mark;
 
     /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
     public string? Problem { get; private set; }
@@ -58,8 +58,8 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckBacklogAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         IsBehind =
-            await session.AskAsync(ArchiverQuery, cancellationToken) is [[_, { } kept]]
-            && BestEffort.Read(() => HasBacklog(kept), false);
+            await session.AskAsync(ArchiverQuery, cancellationToken) is [[_, { } walKeepBytes]]
+            && BestEffort.Read(() => HasBacklog(walKeepBytes), false);
 
     /// <summary>On a replica: stores the newest mark, and takes the archived files out of the local queue.</summary>
     /// <exception cref="IOException">Not stored.</exception>
@@ -68,11 +68,11 @@ internal sealed class WalArchive(ReplicaContext context)
         (Problem, IsBehind) = (null, false);
         if (
             IsWithin(_stoppedAt, LastMarkTime)
-            || await NewestAsync(order, cancellationToken) is not { } mark
+            || await NewestMarkAsync(order, cancellationToken) is not { } mark
             || mark == Mark
         )
             return;
-        _file.Store(mark);
+        _markFile.Store(mark);
         _ = _queue.RemoveArchived(mark);
     }
 
@@ -82,17 +82,17 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <exception cref="DatabaseException">The server does not answer, or the promotion has failed.</exception>
     public async Task PromoteAsync(Promote order, DatabaseSession? session, Func<Task> promote)
     {
-        var mark = await NewestAsync(order, CancellationToken.None);
+        var mark = await NewestMarkAsync(order, CancellationToken.None);
         var isQueued =
             mark is not null
             && mark.At != order.Entry
             && session is not null
             && await session.AskAsync(ArchiverQuery, CancellationToken.None) is [_]
-            && BestEffort.Do(() => Queue(order, mark));
+            && BestEffort.Do(() => QueueUnarchived(order, mark));
         await promote();
         _promotedAt = context.Time.GetTimestamp();
         if (isQueued)
-            _ = BestEffort.Do(() => Inherit(order, mark));
+            _ = BestEffort.Do(() => StoreFirstMark(order, mark));
     }
 
     /// <summary>On a primary: updates the mark, <see cref="IsBehind"/> and <see cref="Problem"/>. It skips a refused
@@ -102,50 +102,51 @@ internal sealed class WalArchive(ReplicaContext context)
     public async Task ServeAsync(Serve order, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (
-            order.History is not [.., var own]
-            || await session.AskAsync(ArchiverQuery, cancellationToken) is not [[var refused, { } kept]]
+            order.History is not [.., var promotion]
+            || await session.AskAsync(ArchiverQuery, cancellationToken) is not [[var refusedFile, { } walKeepBytes]]
         )
         {
             (Problem, IsBehind) = (null, false);
             return;
         }
         var reported = await ReportedMarksAsync(cancellationToken);
-        if (Mark?.At != own.At)
+        if (Mark?.At != promotion.At)
         {
-            var former = ArchiveMark.Newest(order, [Mark, .. reported]);
-            if (former is not null && former.At != own.At)
-                Queue(order, former);
-            Inherit(order, former);
+            var formerMark = ArchiveMark.Newest(order, [Mark, .. reported]);
+            if (formerMark is not null && formerMark.At != promotion.At)
+                QueueUnarchived(order, formerMark);
+            StoreFirstMark(order, formerMark);
         }
         var (mark, timeline) = (Mark!, TimelineFile.Newest(context.Files));
         // The last mark of the former primary may have come after the promotion.
         if (
-            order.History is [.., var before, _]
-            && reported.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last
+            order.History is [.., var previousPromotion, _]
+            && reported.Where(m => m?.At == previousPromotion.At).MaxBy(m => m!.Number) is { } last
         )
         {
             if (_queue.RemoveArchived(last))
                 Postmaster.WakeArchiver(context.Files);
             mark = mark with { Doubtful = Unarchived(order, last).Take(last.Unsure).LastOrDefault() };
         }
+        // The archive may refuse a file because the former primary has already archived it.
         if (
-            refused is not null
-            && _queue.Waits(refused)
-            && _queue.Segments.FileOf(refused) is { } file
+            refusedFile is not null
+            && _queue.Waits(refusedFile)
+            && _queue.Segments.FileOf(refusedFile) is { } file
             && mark.Doubts(file, timeline)
             && !IsWithin(_promotedAt, MarkTimeout)
         )
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
-            SkipRefused(refused, timeline);
+            SkipRefused(refusedFile, timeline);
         }
-        if (refused is not null && !_queue.Waits(refused))
-            refused = null;
+        if (refusedFile is not null && !_queue.Waits(refusedFile))
+            refusedFile = null;
         if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore))
             mark = mark with { GapBefore = 0 };
-        Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
-        IsBehind = HasBacklog(kept);
-        Problem = ProblemOf(Mark!, refused);
+        Store(mark with { Unsure = refusedFile is null ? UnsureMax : 0 }, timeline);
+        IsBehind = HasBacklog(walKeepBytes);
+        Problem = ProblemOf(Mark!, refusedFile);
     }
 
     /// <summary>Stores the last mark of a stopped primary, before it starts as a replica. At most one queued file may
@@ -154,7 +155,7 @@ internal sealed class WalArchive(ReplicaContext context)
     {
         if (
             Mark is not { } mark
-            || mark.At != context.StateFile.Stored.Used
+            || mark.At != context.StateFile.Stored.UsedPromotion
             || ControlFile.Of(context.Files) is not { System: not 0, IsReplica: false }
         )
             return;
@@ -166,13 +167,13 @@ internal sealed class WalArchive(ReplicaContext context)
 
     private bool IsWithin(long? since, TimeSpan time) => since is { } at && context.Time.GetElapsedTime(at) < time;
 
-    private async Task<ArchiveMark?> NewestAsync(ReplicaOrder order, CancellationToken cancellationToken) =>
+    private async Task<ArchiveMark?> NewestMarkAsync(ReplicaOrder order, CancellationToken cancellationToken) =>
         ArchiveMark.Newest(order, [Mark, .. await ReportedMarksAsync(cancellationToken)]);
 
     private async Task<ArchiveMark?[]> ReportedMarksAsync(CancellationToken cancellationToken) =>
         [.. (await context.ReplicaReports().WaitAsync(cancellationToken)).Select(report => report.Archive)];
 
-    private void Queue(ReplicaOrder order, ArchiveMark mark)
+    private void QueueUnarchived(ReplicaOrder order, ArchiveMark mark)
     {
         _ = _queue.RemoveArchived(mark);
         _queue.Add(Unarchived(order, mark));
@@ -180,41 +181,37 @@ internal sealed class WalArchive(ReplicaContext context)
 
     /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if
     /// they were queued.</summary>
-    private void Inherit(ReplicaOrder order, ArchiveMark? former)
+    private void StoreFirstMark(ReplicaOrder order, ArchiveMark? formerMark)
     {
-        var (own, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
-        var first = new ArchiveMark(own.At, 0, default) { Unsure = UnsureMax };
-        if (former is null)
-            Store(
-                order.Loss is null && order.History.All(p => p.Node == own.Node)
-                    ? first
-                    : first with
-                    {
-                        GapBefore = timeline,
-                    },
-                timeline
-            );
-        else if (former.At == own.At)
-            _file.Store(former);
+        var (promotion, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
+        var firstMark = new ArchiveMark(promotion.At, 0, default) { Unsure = UnsureMax };
+        if (formerMark is null)
+        {
+            // Without a mark, the archive is known to be complete only if this node has always been the primary.
+            var wasAlwaysPrimary = order.Loss is null && order.History.All(p => p.Node == promotion.Node);
+            Store(wasAlwaysPrimary ? firstMark : firstMark with { GapBefore = timeline }, timeline);
+        }
+        else if (formerMark.At == promotion.At)
+            _markFile.Store(formerMark);
         else
         {
             var present = _queue.Present();
-            var lacking = Unarchived(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
-            if (lacking != default)
+            var newestMissing = Unarchived(order, formerMark).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
+            if (newestMissing != default)
                 context.Notice(
                     $"{context.Database}: the former primary had not archived all WAL up to "
-                        + $"{_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup"
+                        + $"{_queue.Segments.NameOf(newestMissing)}, and this node no longer has it; take a new backup"
                 );
             // A primary in between may have left no mark.
-            var doubtful = Unarchived(order, former)
-                .Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax)
+            var doubtful = Unarchived(order, formerMark)
+                .Take(formerMark.At == order.History[^2].At ? formerMark.Unsure : UnsureMax)
                 .LastOrDefault();
             Store(
-                first with
+                firstMark with
                 {
-                    Waiting = former.Waiting,
+                    Waiting = formerMark.Waiting,
                     Doubtful = doubtful,
-                    GapBefore = lacking == default ? former.GapBefore : timeline,
+                    GapBefore = newestMissing == default ? formerMark.GapBefore : timeline,
                 },
                 timeline
             );
@@ -234,25 +231,25 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>Takes a refused file out of the queue. Many archive commands refuse a file that the archive has.
     /// PostgreSQL would retry it forever, and archive nothing after it. The archived file may be incomplete, so the
     /// local one is set aside.</summary>
-    private void SkipRefused(string refused, int timeline)
+    private void SkipRefused(string refusedFile, int timeline)
     {
         const string reason = "the archive has refused this WAL, and may not have all of it";
         var folder = KeptData.FolderFor(context, $"{KeptData.Unarchived}{timeline}");
         context.Safety.SetAside(context.Subject, folder, reason);
-        context.Files.Owner.Do(() => DivergedWal.CopyDurably(Path.Combine(context.Files.Wal, refused), folder));
+        context.Files.Owner.Do(() => DivergedWal.CopyDurably(Path.Combine(context.Files.Wal, refusedFile), folder));
         context.Safety.SetAside(context.Subject, folder, reason);
-        _queue.Remove(refused);
+        _queue.Remove(refusedFile);
         Postmaster.WakeArchiver(context.Files);
         context.Notice(
-            $"{context.Database}: the archive refuses {refused}, which the former primary may have archived. "
+            $"{context.Database}: the archive refuses {refusedFile}, which the former primary may have archived. "
                 + $"It is left out, and stays in {folder}"
         );
     }
 
     /// <summary>The most urgent problem of the archive. A refused file comes first, because no backup can end while it
     /// waits.</summary>
-    private string? ProblemOf(ArchiveMark mark, string? refused) =>
-        refused is not null ? $"the archive refuses {refused}; PostgreSQL's log has the reason"
+    private string? ProblemOf(ArchiveMark mark, string? refusedFile) =>
+        refusedFile is not null ? $"the archive refuses {refusedFile}; PostgreSQL's log has the reason"
         : mark.GapBefore > 0 ? DatabaseRemarks.ArchiveGap
         : IsBehind ? DatabaseRemarks.ArchiveBehind
         : null;
@@ -269,6 +266,6 @@ internal sealed class WalArchive(ReplicaContext context)
         if (Mark is { } last && last.At == mark.At)
             mark = mark with { Number = last.Number };
         if (mark != Mark)
-            _file.Store(mark with { Number = mark.Number + 1 });
+            _markFile.Store(mark with { Number = mark.Number + 1 });
     }
 }

@@ -25,7 +25,7 @@ internal static class AcceptedLoss
             return (null, needless);
         if (WhyUnfit(view, node) is { } unfit)
             return (null, $"{node} cannot continue {database.FullName}: it {unfit}");
-        if (Best(view) is { } best && !view.Of(node)!.IsStray && best.Report.End > view.Of(node)!.End)
+        if (ReplicaWithLeastLoss(view) is { } best && !view.Of(node)!.IsStray && best.Report.End > view.Of(node)!.End)
             return (null, $"{best.Node} has newer rows of {database.FullName} than {node}; name {best.Node}");
         return (
             new ReasonedEvent(
@@ -34,7 +34,7 @@ internal static class AcceptedLoss
                     ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged "
                         + $"alone: {node} continues with its copy"
                     : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
-                        + $"{node} continues with its copy, which {Lacks(database, view, node)}"
+                        + $"{node} continues with its copy, which {DescribeLoss(database, view, node)}"
             ),
             null
         );
@@ -51,7 +51,7 @@ internal static class AcceptedLoss
             return null;
         if (
             !view.Up.All(n => view.Of(n) is { Role: ReplicaRole.Standby })
-            || Best(view) is not { Report.IsStray: false } best
+            || ReplicaWithLeastLoss(view) is not { Report.IsStray: false } best
         )
             return null;
         return new ReasonedEvent(
@@ -77,7 +77,7 @@ internal static class AcceptedLoss
         );
     }
 
-    private static string Lacks(DatabaseState database, DatabaseView view, NodeId node)
+    private static string DescribeLoss(DatabaseState database, DatabaseView view, NodeId node)
     {
         var bytes = view.Behind(database, node) switch
         {
@@ -101,17 +101,17 @@ internal static class AcceptedLoss
     public static string Choice(DatabaseState database, DatabaseView view) =>
         Advice(database, view, best => $"to continue with the newest known WAL, on {best}");
 
-    private static string Advice(DatabaseState database, DatabaseView view, Func<NodeId, string> lead)
+    private static string Advice(DatabaseState database, DatabaseView view, Func<NodeId, string> introduction)
     {
-        if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null)
+        if (ReplicaWithLeastLoss(view) is not { } best || WhyNeedless(database, view, []) is not null)
             return "";
         // A stray replica's position says nothing, because it is on a timeline of its own.
         var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
-        var first = stray is null
+        var strayAdvice = stray is null
             ? ""
             : $"; {stray.Node} has left the history, and may have them, so look there first; "
                 + $"to continue with its data: {Command(stray.Node)}";
-        return $"{first}; {lead(best.Node)}: {Command(best.Node)}";
+        return $"{strayAdvice}; {introduction(best.Node)}: {Command(best.Node)}";
 
         string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }
@@ -119,13 +119,13 @@ internal static class AcceptedLoss
     /// <summary>Why the last primary may still acknowledge commits although its node is down, with the remedy; null: no
     /// replica receives WAL from it.</summary>
     public static string? WhyStillServing(DatabaseState database, DatabaseView view) =>
-        view.StillStreaming(database) is [_, ..] fed && database.Last.Node is var last
-            ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(fed)}, and may "
+        view.StillStreaming(database) is [_, ..] receivers && database.Last.Node is var last
+            ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(receivers)}, and may "
                 + $"acknowledge rows of {database.FullName}: start drcm on {last}, or switch that host off"
             : null;
 
     /// <summary>The replica that loses the fewest commits; null: none can continue.</summary>
-    private static ReportedReplica? Best(DatabaseView view) =>
+    private static ReportedReplica? ReplicaWithLeastLoss(DatabaseView view) =>
         view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
 
     /// <summary>Why a loss is needless or unsafe now, as a sentence; null: only with a loss can a node

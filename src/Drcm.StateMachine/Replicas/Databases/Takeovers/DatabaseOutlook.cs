@@ -67,11 +67,11 @@ public sealed record DatabaseOutlook(
             ];
             NodeId[] confirming = [.. others.Where(node => WhyNotConfirming(node) is null)];
             // A list shorter than sync_copies stays until there are enough replicas, so commits may still complete.
-            var listed = confirming.Count(node =>
+            var confirmingInList = confirming.Count(node =>
                 View.Of(node) is not { } report || State.List.Copies.Contains(report.Copy)
             );
-            var goOn = State.List.IsShorterThan(View.Needed) && listed >= State.List.Needed;
-            return confirming.Length >= View.Needed || goOn
+            var isShortListSatisfied = State.List.IsShorterThan(View.Needed) && confirmingInList >= State.List.Needed;
+            return confirming.Length >= View.Needed || isShortListSatisfied
                 ? null
                 : $"commits of {State.FullName} wait, because sync is always: "
                     + (faults is [] ? "it is listed on too few nodes" : string.Join(", ", faults));
@@ -123,13 +123,13 @@ public sealed record DatabaseOutlook(
         if (report.IgnoresSettings)
             return "has an error in its settings";
         if (IsRemote(node))
-            return report.Receipt == StreamState.Lost ? WhyLost : "is remote";
+            return report.Receipt == StreamState.Lost ? NotStreamingClause : "is remote";
         if (!IsDecidable)
             return "would have no quorum";
         var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
         if (State.Successors.Copies.Contains(report.Copy) && Succession.CoversAllCommits(State, answering))
             return null;
-        return report.Receipt == StreamState.Lost ? WhyLost : "may lack the newest rows";
+        return report.Receipt == StreamState.Lost ? NotStreamingClause : "may lack the newest rows";
     }
 
     /// <summary>The node has a replica that only an operator lets take over.</summary>
@@ -154,13 +154,13 @@ public sealed record DatabaseOutlook(
         return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
     }
 
-    private string WhyLost => $"does not receive from {State!.Last.Node}";
+    private string NotStreamingClause => $"does not receive from {State!.Last.Node}";
 
     private bool IsStalled(ReplicaReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
 
     private string? WhyNotConfirming(NodeId node) =>
         !View.Up.Contains(node) || View.WithoutCopy.Contains(node) ? WhyNotSuccessor(node)
         : View.Of(node) is { } report && (report.Receipt == StreamState.Lost || IsStalled(report))
-            ? WhyNotSuccessor(node) ?? WhyLost
+            ? WhyNotSuccessor(node) ?? NotStreamingClause
         : null;
 }

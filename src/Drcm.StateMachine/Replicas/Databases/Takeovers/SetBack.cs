@@ -15,21 +15,24 @@ internal static class SetBack
     /// </summary>
     public static DatabaseView Marked(DatabaseState database, DatabaseView view)
     {
-        if (!Applies(database) || view.Copies.FirstOrDefault(c => IsLast(database, c)) is not { } last)
+        if (
+            !CanCompareWal(database)
+            || view.Copies.FirstOrDefault(c => IsLastPrimary(database, c)) is not { } lastPrimary
+        )
             return view;
-        return HasAnswered(database, last) && Ahead(database, view, last).Length > 0
+        return HasAnswered(database, lastPrimary) && NodesAheadOf(database, view, lastPrimary).Length > 0
             ? view with
             {
-                Copies = view.Copies.Replace(last, last with { IsSetBack = true }),
+                Copies = view.Copies.Replace(lastPrimary, lastPrimary with { IsSetBack = true }),
             }
             : view;
     }
 
     /// <summary>A clause that describes the last primary's loss of WAL; null: no answer shows one.</summary>
     public static string? Finding(DatabaseState database, DatabaseView view) =>
-        view.Copies.FirstOrDefault(c => c.IsSetBack) is { } last
-            ? $"the data of {last.Node} were set back: they lack WAL that it has sent to "
-                + Words.List(Ahead(database, view, last))
+        view.Copies.FirstOrDefault(c => c.IsSetBack) is { } lastPrimary
+            ? $"the data of {lastPrimary.Node} were set back: they lack WAL that it has sent to "
+                + Words.List(NodesAheadOf(database, view, lastPrimary))
             : null;
 
     /// <summary>The nodes whose answers could still show a loss of WAL. They are awaited only if the promotion depends
@@ -44,12 +47,12 @@ internal static class SetBack
     {
         // The target of a switchover has received all WAL from the running primary.
         var isSwitchedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
-        if (!Applies(database) || isSwitchedOver)
+        if (!CanCompareWal(database) || isSwitchedOver)
             return [];
-        if (Succession.MayBePromoted(database, answers.Where(a => !IsLast(database, a)), chosen))
+        if (Succession.MayBePromoted(database, answers.Where(a => !IsLastPrimary(database, a)), chosen))
             return [];
-        var members = database.Successors.Members.Union(database.List.Members);
-        var isAnyUnheard = !members.IsSubsetOf(view.Copies.Select(c => c.Report.Copy));
+        var syncReplicas = database.Successors.Members.Union(database.List.Members);
+        var isAnyReportMissing = !syncReplicas.IsSubsetOf(view.Copies.Select(c => c.Report.Copy));
         return
         [
             .. view
@@ -62,29 +65,29 @@ internal static class SetBack
 
         bool MayAnswer(NodeId node) =>
             view.Of(node) is { } report
-                ? members.Contains(report.Copy) && report is { IsHung: false, CannotAnswer: false, Copied: null }
-                : isAnyUnheard && !view.Remote.Contains(node);
+                ? syncReplicas.Contains(report.Copy) && report is { IsHung: false, CannotAnswer: false, Copied: null }
+                : isAnyReportMissing && !view.Remote.Contains(node);
     }
 
     /// <summary>Whether a takeover is under way in which the comparison is valid. It is not if a replica may have been
     /// a primary in a history that this log lacks (rule 8).</summary>
-    private static bool Applies(DatabaseState database) =>
+    private static bool CanCompareWal(DatabaseState database) =>
         database is { AwaitsPrimary: true, IsInDoubt: false, IsLaterPrimaryGivenUp: false };
 
-    private static bool IsLast(DatabaseState database, ReportedReplica replica) =>
+    private static bool IsLastPrimary(DatabaseState database, ReportedReplica replica) =>
         replica.Node == database.Last.Node && replica.Report.Copy == database.Last.Copy;
 
     private static bool HasAnswered(DatabaseState database, ReportedReplica replica) =>
         replica.Report.IsSilent && replica.Report.Entry == database.TakeoverAt;
 
-    private static NodeId[] Ahead(DatabaseState database, DatabaseView view, ReportedReplica last) =>
+    private static NodeId[] NodesAheadOf(DatabaseState database, DatabaseView view, ReportedReplica lastPrimary) =>
         [
             .. from replica in view.Copies
             where HasAnswered(database, replica) && !replica.Report.IsStray
             let end = replica.Report.End
-            let whole = Lineage.EndsRecord(end) ? end : end with { Position = replica.Report.Replayed }
-            where whole > last.Report.End
-            where Lineage.Beginning(database.Promotions, end.Timeline)?.Copy == last.Report.Copy
+            let lastRecordEnd = Lineage.EndsRecord(end) ? end : end with { Position = replica.Report.Replayed }
+            where lastRecordEnd > lastPrimary.Report.End
+            where Lineage.Beginning(database.Promotions, end.Timeline)?.Copy == lastPrimary.Report.Copy
             select replica.Node,
         ];
 }

@@ -14,22 +14,23 @@ internal static class Succession
     /// successors. After a possible split brain, the last primary and all successors are needed.</summary>
     public static bool CoversAllCommits(DatabaseState database, IEnumerable<ReportedReplica> replicas)
     {
-        var all = database.Successors.Members;
+        var successors = database.Successors.Members;
         if (database.IsInDoubt)
         {
-            return all.Remove(DatabaseState.Doubt)
+            return successors
+                .Remove(DatabaseState.Doubt)
                 .Add(database.Last.Copy)
                 .IsSubsetOf(replicas.Select(c => c.Report.Copy));
         }
-        var (members, needed) = (0, all.Count - database.Successors.Needed + 1);
+        var (presentSuccessors, needed) = (0, successors.Count - database.Successors.Needed + 1);
         foreach (var (node, report) in replicas.Where(c => !c.IsSetBack))
         {
             if (node == database.Last.Node && report.Copy == database.Last.Copy)
                 return true;
             if (database.Successors.Copies.Contains(report.Copy))
-                members++;
+                presentSuccessors++;
         }
-        return !database.Successors.IsNobody && members >= needed;
+        return !database.Successors.IsNobody && presentSuccessors >= needed;
     }
 
     /// <summary>Whether a replica may be promoted: it has at least as much WAL as enough others.</summary>

@@ -14,11 +14,10 @@ internal static class WhyNoPrimary
     /// <param name="listed">The nodes of the database.</param>
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
-        var (why, last) = (Of(database, view), database.Last.Node);
-        return
-            why is null || listed.Contains(last) || Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp))
+        var (why, lastPrimary) = (Of(database, view), database.Last.Node);
+        return why is null || listed.Contains(lastPrimary) || UpNodesHaveAllCommits(database, view)
             ? why
-            : $"cm.cfg no longer lists {last} for {database.FullName}, "
+            : $"cm.cfg no longer lists {lastPrimary} for {database.FullName}, "
                 + $"so list it again or use drcm config rollback; {why}";
     }
 
@@ -27,31 +26,32 @@ internal static class WhyNoPrimary
     public static string? Of(DatabaseState database, DatabaseView view)
     {
         var why = database.AwaitsPrimary ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
-        var (name, last) = (database.FullName, database.Last.Node);
+        var (name, lastPrimary) = (database.FullName, database.Last.Node);
         if (why is null)
         {
             return view.Serving(database) is { IsHung: true }
-                ? $"{database.Server} on {last}, the primary of {name}, hangs, and no replica can take over"
+                ? $"{database.Server} on {lastPrimary}, the primary of {name}, hangs, and no replica can take over"
                 : null;
         }
         if (view.IsMaintained && !database.AwaitsPrimary)
             return $"{name} has no primary and is in maintenance: {why}";
-        if (database.IsJustRestored && !Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
+        if (database.IsJustRestored && !UpNodesHaveAllCommits(database, view))
         {
             return database.Restores.IsEmpty
-                ? $"{name} waits for the upgraded data on {last}; if that node is lost, the manual has the way back"
-                : $"{name} waits for the restored data on {last}; if that node is lost, run "
+                ? $"{name} waits for the upgraded data on {lastPrimary}; if that node is lost, "
+                    + "the manual has the way back"
+                : $"{name} waits for the restored data on {lastPrimary}; if that node is lost, run "
                     + $"{database.Id.Kind.Command("restore")} on another one";
         }
-        if (!Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
+        if (!UpNodesHaveAllCommits(database, view))
         {
             if (AcceptedLoss.WhyStillServing(database, view) is { } serving)
                 return serving;
             if (SetBack.Finding(database, view) is { } finding)
-                return OfSetBack(database, view, finding);
+                return ExplainLostWal(database, view, finding);
         }
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : RestoreAdvice(database, view);
-        if (database.IsInDoubt && !Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
+        if (database.IsInDoubt && !UpNodesHaveAllCommits(database, view))
         {
             if (view.Up.Count > 1 && view.Up.All(node => view.Of(node) is not null))
             {
@@ -62,8 +62,8 @@ internal static class WhyNoPrimary
                 + AcceptedLoss.Remedy(database, view, "that node");
         }
         if (DatabaseDecider.RisksSplitBrain(database, view))
-            return $"{name} waits for {last}, which may have continued alone with newer rows: {why}{remedy}";
-        if (Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
+            return $"{name} waits for {lastPrimary}, which may have continued alone with newer rows: {why}{remedy}";
+        if (UpNodesHaveAllCommits(database, view))
         {
             if (!view.Copies.Any(c => ChoosePrimary.IsCandidate(database, view, c)))
                 return $"{name} has no node that can be its primary at present: {why}";
@@ -73,12 +73,15 @@ internal static class WhyNoPrimary
             return $"{name} waits for {lacking} of {unable}, which has the newest rows";
         }
         return database.Successors.IsNobody
-            ? $"{name} waits for {last}, which alone has the newest rows: {why}{remedy}"
-            : $"{name} waits for {last}, or for more of {string.Join(", ", database.Successors.Members)}: "
+            ? $"{name} waits for {lastPrimary}, which alone has the newest rows: {why}{remedy}"
+            : $"{name} waits for {lastPrimary}, or for more of {string.Join(", ", database.Successors.Members)}: "
                 + $"only together they have every acknowledged row; {why}{remedy}";
     }
 
-    private static string OfSetBack(DatabaseState database, DatabaseView view, string finding)
+    private static bool UpNodesHaveAllCommits(DatabaseState database, DatabaseView view) =>
+        Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp));
+
+    private static string ExplainLostWal(DatabaseState database, DatabaseView view, string finding)
     {
         var missing = database.Successors.Members.Except(view.Copies.Where(view.IsUp).Select(c => c.Report.Copy));
         return $"{database.FullName} waits{(missing.IsEmpty ? "" : $" for {Words.List([.. missing])}")}, because "
@@ -89,12 +92,12 @@ internal static class WhyNoPrimary
     /// <summary>A clause that suggests a restore if no node that is up has a complete copy; otherwise empty.</summary>
     private static string RestoreAdvice(DatabaseState database, DatabaseView view)
     {
-        var isNone = view.Up.All(node =>
+        var hasNoCompleteCopy = view.Up.All(node =>
             view.WithoutCopy.Contains(node)
             || view.Of(node) is { Copied: not null } or { End.Timeline: 0, IsHung: false }
         );
         var mayBeUpgraded = database.Restores.IsEmpty && database.Promotions[0] == database.Loss;
-        return view.Up.IsEmpty || !isNone
+        return view.Up.IsEmpty || !hasNoCompleteCopy
             ? ""
             : "; no node that is up reports a complete copy, so if the data are lost, use "
                 + database.Id.Kind.Command($"restore {ShellWords.Quoted(database.Name)} --to TIME")

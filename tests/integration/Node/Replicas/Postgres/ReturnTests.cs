@@ -285,7 +285,7 @@ public sealed class ReturnTests
 
     private static PostgresDriver DriverOf(TestDatabase old, TestDatabase next, ReplicaStateFile memory, WalEnd fork)
     {
-        memory.Use(First);
+        memory.BeginPromotion(First);
         var driver = new PostgresDriver(SiteOf(old, next, memory));
         driver.Take(
             new Follow(Second, new NodeId("next"))

@@ -29,7 +29,7 @@ public sealed class SetBackTests
         var end = WalText.Position(await primary.AskAsync("select pg_current_wal_insert_lsn()"));
         await Wait.UntilAsync(
             "the spool has a row that the snapshot lacks",
-            async _ => await primary.AskAsync(Insert) is null && trio[A].StateFile.Stored.Known.Position > end,
+            async _ => await primary.AskAsync(Insert) is null && trio[A].StateFile.Stored.DurableWalEnd.Position > end,
             Test
         );
         await trio.CutAsync(A);

@@ -104,7 +104,7 @@ public sealed class ReplicaWaitsTests : IDisposable
         Assert.Equal(("failed; a; b", "a; b"), Texts());
         state.LastError = "error";
         Assert.Equal(("error", "a; b"), Texts());
-        state.WaitsFor("primary");
+        state.SetWaitReason("primary");
         Assert.Equal(("primary", "a; b"), Texts());
     }
 
