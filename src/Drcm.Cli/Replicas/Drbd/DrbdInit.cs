@@ -6,16 +6,16 @@ namespace Drcm.Cli.Replicas.Drbd;
 
 /// <summary>One run of <c>drcm drbd init</c>. The daemons of both nodes check their disks and create the DRBD resource.
 /// Then the first node makes the file system, and DRBD synchronises the second node.</summary>
-internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter output)
+internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWriter output)
 {
     /// <summary>How often a request is sent to a node that does not answer, before the command fails.</summary>
     private const int AttemptsMax = 12;
 
-    private const string Script = "/etc/drcm/resources/nfs.sh";
+    private const string MountScript = "/etc/drcm/resources/nfs.sh";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly string _run = Guid.NewGuid().ToString("N");
+    private readonly string _runId = Guid.NewGuid().ToString("N");
 
     /// <summary>Checks both hosts, and chooses a free minor number and port. Changes nothing.</summary>
     /// <returns>The completed setup, and the plan as text for the operator.</returns>
@@ -23,7 +23,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     public async Task<(DrbdSetup Setup, ImmutableArray<string> Lines)> PlanAsync(CancellationToken cancellationToken)
     {
         var hosts = await Task.WhenAll(
-            asked.Hosts.Select(h => AskAsync(h.Node, DiskStep.Look, asked, cancellationToken))
+            requested.Hosts.Select(h => SendStepAsync(h.Node, DiskStep.Look, requested, cancellationToken))
         );
         string[] problems = [.. hosts.Where(h => h.Problem.Length > 0).Select(h => $"{h.Node}: {h.Problem}")];
         if (problems.Length == 0 && hosts[0].Version != hosts[1].Version)
@@ -35,14 +35,14 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         if (problems.Length > 0)
             throw new ControlException($"refused: {string.Join("\ndrcm: refused: ", problems)}", "", ExitCodes.Failed);
         var (minor, port) = DrbdSetup.Free(hosts.SelectMany(h => h.Minors), hosts.SelectMany(h => h.Ports));
-        var setup = asked with
+        var setup = requested with
         {
             Version = hosts[0].Version,
             Minor = minor,
             Port = port,
-            Hosts = [.. asked.Hosts.Zip(hosts, (a, h) => a with { Hostname = h.Hostname, Address = h.Address })],
+            Hosts = [.. requested.Hosts.Zip(hosts, (a, h) => a with { Hostname = h.Hostname, Address = h.Address })],
         };
-        return (setup, [.. Lines(setup, hosts)]);
+        return (setup, [.. PlanLines(setup, hosts)]);
     }
 
     /// <summary>Creates the resource and its file system, and waits for the first synchronisation.</summary>
@@ -53,11 +53,14 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         var (first, second) = (setup.Hosts[0].Node, setup.Hosts[1].Node);
         output.WriteLine($"{first} and {second} create {setup.Name}.");
         await RunOrUndoAsync(
-            () => Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Create, setup, cancellationToken))),
+            () =>
+                Task.WhenAll(
+                    setup.Hosts.Select(h => CompleteStepAsync(h.Node, DiskStep.Create, setup, cancellationToken))
+                ),
             setup
         );
         output.WriteLine($"{first} makes an {setup.Type} file system on it.");
-        await RunOrUndoAsync(() => DoAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
+        await RunOrUndoAsync(() => CompleteStepAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
         output.WriteLine($"DRBD copies the disk to {second}. Ctrl+C ends only this display.");
         await ShowProgressAsync(second, setup, cancellationToken);
         output.WriteLine($"{setup.Name} is the same on {first} and {second}.");
@@ -65,7 +68,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
             output.WriteLine(ConfigurationHint(setup));
     }
 
-    private static IEnumerable<string> Lines(DrbdSetup setup, DiskHost[] hosts)
+    private static IEnumerable<string> PlanLines(DrbdSetup setup, DiskHost[] hosts)
     {
         var (one, other) = (setup.Hosts[0], setup.Hosts[1]);
         yield return $"{setup.Name} keeps {DatabaseFindings.Size(hosts.Min(h => h.Bytes))} the same on "
@@ -84,7 +87,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         $"""
             To use it, write into cm.cfg, and run drcm config apply:
               [CM_FILESYSTEMS]
-              data, {DiskSource.NameOf(setup.Name)}, /srv/data, {Script} --type {setup.Type} {DiskSource.KillUsers}
+              data, {DiskSource.NameOf(setup.Name)}, /srv/data, {MountScript} --type {setup.Type} {DiskSource.KillUsers}
             with node_filesystems = data for {setup.Hosts[0].Node}, and node_backup_filesystems = {setup.Hosts[
                 0
             ].Node}:data for {setup.Hosts[1].Node}.
@@ -102,16 +105,23 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         catch (ControlException)
         {
             // A host that cannot be asked must not keep the other one from undoing its part.
-            await Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Undo, setup, CancellationToken.None)));
+            await Task.WhenAll(
+                setup.Hosts.Select(h => CompleteStepAsync(h.Node, DiskStep.Undo, setup, CancellationToken.None))
+            );
             throw;
         }
     }
 
-    private async Task DoAsync(string node, DiskStep step, DrbdSetup setup, CancellationToken cancellationToken)
+    private async Task CompleteStepAsync(
+        string node,
+        DiskStep step,
+        DrbdSetup setup,
+        CancellationToken cancellationToken
+    )
     {
         while (true)
         {
-            var answer = await AskAsync(node, step, setup, cancellationToken);
+            var answer = await SendStepAsync(node, step, setup, cancellationToken);
             if (answer.Problem.Length > 0)
                 throw new ControlException($"{node}: {answer.Problem}", "", ExitCodes.Failed);
             if (answer.IsDone)
@@ -123,7 +133,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     private async Task ShowProgressAsync(string node, DrbdSetup setup, CancellationToken cancellationToken)
     {
         DiskHost answer;
-        while ((answer = await AskAsync(node, DiskStep.Progress, setup, cancellationToken)) is { IsDone: false })
+        while ((answer = await SendStepAsync(node, DiskStep.Progress, setup, cancellationToken)) is { IsDone: false })
         {
             if (!Console.IsOutputRedirected)
                 output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
@@ -142,7 +152,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
 
     /// <summary>Sends a step to a node. Except for the initial check, it retries if the node does not answer. That is
     /// safe: a node carries out each step of a run only once.</summary>
-    private async Task<DiskHost> AskAsync(
+    private async Task<DiskHost> SendStepAsync(
         string node,
         DiskStep step,
         DrbdSetup setup,
@@ -151,7 +161,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     {
         for (var attempt = 1; ; attempt++)
         {
-            var answer = await client.InitDiskAsync(node, new DiskOrder(_run, step, setup), cancellationToken);
+            var answer = await client.InitDiskAsync(node, new DiskOrder(_runId, step, setup), cancellationToken);
             if (!answer.IsSilent || step == DiskStep.Look || attempt == AttemptsMax)
                 return answer;
             await Task.Delay(PollInterval, cancellationToken);

@@ -16,82 +16,86 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
     private static readonly TimeSpan ProblemDelay = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<string> _printed = [];
-    private readonly Dictionary<string, long> _since = [];
+    private readonly Dictionary<string, long> _problemFirstSeenAt = [];
 
     /// <returns>Why the cluster has withdrawn the initialisation; null: it has succeeded.</returns>
     public async Task<string?> ShowAsync(CancellationToken cancellationToken)
     {
-        string? problem = null;
-        var awaited = plan.Others.Where(o => !o.IsSilent).Select(o => o.Node).Prepend(plan.Node).ToHashSet();
+        // Null until the database is seen initialised. Then empty until the primary reports a problem.
+        string? primaryProblem = null;
+        var reachableNodes = plan.Others.Where(o => !o.IsSilent).Select(o => o.Node).Prepend(plan.Node).ToHashSet();
         while (true)
         {
             var status = await client.StatusAsync(cancellationToken);
-            if (status.Databases.FirstOrDefault(d => d.Database == plan.Database) is { } line)
+            if (status.Databases.FirstOrDefault(d => d.Database == plan.Database) is { } database)
             {
                 // This node may apply the initialisation later than the leader, so "new" means "withdrawn" only after
                 // the database was seen initialised.
-                if (line.IsNew && problem is not null)
-                    return problem.Length > 0 ? problem : "its log has the reason";
-                if (!line.IsNew)
-                    problem = status.Unfit.FirstOrDefault(u => u.Node == plan.Node && u.What == plan.Database)?.Why
-                        ?? problem
+                if (database.IsNew && primaryProblem is not null)
+                    return primaryProblem.Length > 0 ? primaryProblem : "its log has the reason";
+                if (!database.IsNew)
+                    primaryProblem = status
+                        .Unfit.FirstOrDefault(u => u.Node == plan.Node && u.What == plan.Database)
+                        ?.Why
+                        ?? primaryProblem
                         ?? "";
-                var replicas = line.Copies.Where(c => awaited.Contains(c.Node)).ToArray();
+                var replicas = database.Copies.Where(c => reachableNodes.Contains(c.Node)).ToArray();
                 foreach (var replica in replicas)
-                    PrintState(line, replica);
-                Draw(replicas);
-                if (replicas.All(c => IsReady(line, c)))
+                    PrintState(database, replica);
+                DrawProgressBars(replicas);
+                if (replicas.All(c => IsReady(database, c)))
                     return null;
             }
             await Task.Delay(PollInterval, cancellationToken);
         }
     }
 
-    private bool IsReady(DatabaseLine line, CopyLine replica) =>
-        replica.Node == line.Primary
+    /// <summary>Whether a node is the primary, is synchronous, or streams and cannot become synchronous.</summary>
+    private bool IsReady(DatabaseLine database, CopyLine replica) =>
+        replica.Node == database.Primary
         || replica.IsAwaited
-        || (replica is { Copied: null, DelayMs: not null } && (replica.IsRemote || HasTooFewReplicas(line)));
+        || (replica is { Copied: null, DelayMs: not null } && (replica.IsRemote || HasTooFewReplicas(database)));
 
     /// <summary>Whether commits wait, and fewer replicas have answered than <c>sync_copies</c> demands. Then no replica
     /// becomes synchronous before the unreachable nodes return.</summary>
-    private bool HasTooFewReplicas(DatabaseLine line) =>
-        line.WhyCommitsWait is not null
-        && line.Copies.Count(c => !c.IsRemote && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent))
-            < line.SyncCopies;
+    private bool HasTooFewReplicas(DatabaseLine database) =>
+        database.WhyCommitsWait is not null
+        && database.Copies.Count(c => !c.IsRemote && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent))
+            < database.SyncCopies;
 
-    private void PrintState(DatabaseLine line, CopyLine replica)
+    private void PrintState(DatabaseLine database, CopyLine replica)
     {
-        if (replica.Node == line.Primary)
+        if (replica.Node == database.Primary)
             PrintOnce($"{replica.Node} is the primary.");
-        else if (IsReady(line, replica))
+        else if (IsReady(database, replica))
             PrintOnce($"{replica.Node} has the data, and receives all changes.");
         else if (
-            line.Primary is not null
+            database.Primary is not null
             && replica is { Copied: null, Note.Length: > 0 }
-            && Lasts($"{replica.Node}: {replica.Note}")
+            && HasPersisted($"{replica.Node}: {replica.Note}")
         )
             PrintOnce($"{replica.Node} waits: {replica.Note}");
     }
 
-    private bool Lasts(string note)
+    private bool HasPersisted(string note)
     {
-        _since.TryAdd(note, Stopwatch.GetTimestamp());
-        return Stopwatch.GetElapsedTime(_since[note]) > ProblemDelay;
+        _problemFirstSeenAt.TryAdd(note, Stopwatch.GetTimestamp());
+        return Stopwatch.GetElapsedTime(_problemFirstSeenAt[note]) > ProblemDelay;
     }
 
     private void PrintOnce(string sentence)
     {
         if (!_printed.Add(sentence))
             return;
-        Clear();
+        ClearProgressBars();
         output.WriteLine(sentence);
     }
 
-    private void Draw(IEnumerable<CopyLine> replicas)
+    private void DrawProgressBars(IEnumerable<CopyLine> replicas)
     {
         if (Console.IsOutputRedirected)
             return;
-        Clear();
+        ClearProgressBars();
         output.Write(
             string.Join(
                 "  ",
@@ -101,7 +105,7 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
         output.Flush();
     }
 
-    private void Clear()
+    private void ClearProgressBars()
     {
         if (!Console.IsOutputRedirected)
             output.Write("\r\e[K");

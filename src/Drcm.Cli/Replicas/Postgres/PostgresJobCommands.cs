@@ -67,21 +67,22 @@ internal static class PostgresJobCommands
         return command.Asking(
             async (parsed, client, stop) =>
             {
-                var named = parsed.GetRequiredValue(node);
+                var nodeName = parsed.GetRequiredValue(node);
                 await OtherDatabases.AskAsync(
                     client,
                     NicknameIn(parsed),
-                    named,
+                    nodeName,
                     IsDryRun(parsed),
                     parsed.GetValue(yes),
                     stop
                 );
-                var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reinit, named);
+                var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reinit, nodeName);
                 return await RunAsync(parsed, client, request, stop);
             }
         );
     }
 
+    /// <summary>Creates a command with the argument and the options that all jobs have.</summary>
     public static Command Create(string word, string explanation) =>
         new(word, explanation)
         {
@@ -111,20 +112,20 @@ internal static class PostgresJobCommands
         CancellationToken cancellationToken
     )
     {
-        var (isPlan, isJson) = (IsDryRun(parsed), parsed.GetValue<bool>(Json));
+        var (isDryRun, isJson) = (IsDryRun(parsed), parsed.GetValue<bool>(Json));
         var hasBegun = false;
-        void Show(string progress)
+        void PrintProgress(string progress)
         {
             hasBegun = true;
             (isJson ? Console.Error : Console.Out).WriteLine(progress);
         }
         try
         {
-            var answer = await client.JobAsync(request with { IsDryRun = isPlan }, Show, cancellationToken);
+            var answer = await client.JobAsync(request with { IsDryRun = isDryRun }, PrintProgress, cancellationToken);
             if (isJson)
                 Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
             else
-                Print(answer, isPlan, hasBegun);
+                PrintResult(answer, isDryRun, hasBegun);
             return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
         }
         catch (OperationCanceledException) when (hasBegun)
@@ -142,19 +143,19 @@ internal static class PostgresJobCommands
         }
     }
 
-    private static void Print(CommandAnswer answer, bool isPlan, bool hasBegun)
+    private static void PrintResult(CommandAnswer answer, bool isDryRun, bool hasBegun)
     {
         if (answer.Outcome == CommandOutcome.Committed)
         {
-            if (isPlan)
+            if (isDryRun)
                 Console.Out.WriteLine("Nothing has changed. This would happen:");
             foreach (var line in answer.Lines)
-                Console.Out.WriteLine(isPlan ? $"  {line}" : line);
+                Console.Out.WriteLine(isDryRun ? $"  {line}" : line);
             return;
         }
         var word =
             hasBegun ? "ended at that step"
-            : isPlan ? "would be refused"
+            : isDryRun ? "would be refused"
             : "refused";
         foreach (var line in answer.Lines)
             Console.Error.WriteLine($"drcm: {word}: {line}");

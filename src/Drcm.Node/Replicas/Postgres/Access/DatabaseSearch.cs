@@ -21,12 +21,12 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     public async Task<DatabaseFiles> FindAsync(string cluster, CancellationToken cancellationToken)
     {
         var files = Path.IsPathRooted(cluster)
-            ? OfDirectory(
+            ? InspectDataDirectory(
                 cluster.TrimEnd('/'),
                 Path.Combine(FileFacts.RealPath(cluster), "postgresql.conf"),
                 $"{cluster.TrimEnd('/')}.log"
             )
-            : await OfDebianAsync(cluster, cancellationToken);
+            : await FindDebianClusterAsync(cluster, cancellationToken);
         var port = await DatabasePrograms.ReadSettingAsync(
             files.Programs,
             files.Settings,
@@ -34,14 +34,14 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
             cancellationToken,
             files.Owner
         );
-        var access = await DatabasePrograms.ReadSettingAsync(
+        var hbaFile = await DatabasePrograms.ReadSettingAsync(
             files.Programs,
             files.Settings,
             "hba_file",
             cancellationToken,
             files.Owner
         );
-        return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = access };
+        return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = hbaFile };
     }
 
     /// <summary>The data directory of a cluster, whatever it contains; null: this host has no such cluster.</summary>
@@ -56,7 +56,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
             : null;
     }
 
-    private async Task<DatabaseFiles> OfDebianAsync(string cluster, CancellationToken cancellationToken)
+    private async Task<DatabaseFiles> FindDebianClusterAsync(string cluster, CancellationToken cancellationToken)
     {
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
         if (cluster.Split('/') is not [var version, { Length: > 0 } name] || !int.TryParse(version, out var major))
@@ -71,10 +71,10 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
             "data_directory",
             cancellationToken
         );
-        return OfDirectory(data, settings, $"/var/log/postgresql/postgresql-{version}-{name}.log");
+        return InspectDataDirectory(data, settings, $"/var/log/postgresql/postgresql-{version}-{name}.log");
     }
 
-    private static DatabaseFiles OfDirectory(string data, string settings, string log)
+    private static DatabaseFiles InspectDataDirectory(string data, string settings, string log)
     {
         var version = FileFacts.Of(Path.Combine(data, "PG_VERSION")) is null
             ? ""
@@ -109,14 +109,14 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         if (
             directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion)
             is > 0
-                and var named
+                and var versionInPath
         )
-            return named;
-        var installed = Enumerable
+            return versionInPath;
+        var newestInstalled = Enumerable
             .Range(OldestVersion, VersionsMax)
             .LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
-        if (installed > 0)
-            return installed;
+        if (newestInstalled > 0)
+            return newestInstalled;
         // postgres (PostgreSQL) 15.18
         var words = (
             await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)

@@ -7,17 +7,18 @@ internal sealed class IdleReceiver
 {
     private static readonly TimeSpan ConnectedMin = TimeSpan.FromSeconds(0.5);
 
-    private volatile Sighting? _first;
+    private volatile Sighting? _firstSighting;
 
+    /// <summary>Records that a query has shown the receiver, and returns whether it has stayed connected.</summary>
     /// <param name="process">The process id of the WAL receiver.</param>
     /// <param name="asked">When the query that shows the receiver was sent.</param>
     /// <param name="answered">When that answer came.</param>
     /// <returns>True: the receiver was connected half a second earlier too, so it counts as streaming.</returns>
     public bool HasLasted(string process, TimeSpan asked, TimeSpan answered)
     {
-        if (_first is { } first && first.Process == process)
+        if (_firstSighting is { } first && first.Process == process)
             return asked - first.At >= ConnectedMin;
-        _first = new Sighting(process, answered);
+        _firstSighting = new Sighting(process, answered);
         return false;
     }
 

@@ -17,7 +17,7 @@ internal static class RootWork
     /// <param name="work">Receives a path that leads through the open folder.</param>
     /// <exception cref="IOException">The entry belongs to somebody else, or the work has failed.</exception>
     public static void WithOwned(this Account owner, string path, Action<string> work) =>
-        InOpen(FileFacts.RealPath(Path.GetDirectoryName(path)!), path, open =>
+        ThroughOpenFolder(FileFacts.RealPath(Path.GetDirectoryName(path)!), path, open =>
         {
             var facts = FileFacts.Of(open, followsLink: false) ?? throw new IOException($"{path} is gone");
             if (facts.User != owner.User)
@@ -31,32 +31,33 @@ internal static class RootWork
     /// <exception cref="IOException">A link of another account leads there, or the work has failed.</exception>
     public static void At(string path, Action<string> work)
     {
-        var real = Resolved(path, LinksMax);
+        var real = ResolveTrustedLinks(path, LinksMax);
         var folder = Path.GetDirectoryName(real)!;
         if (!Directory.Exists(folder))
             At(folder, open => Directory.CreateDirectory(open));
-        InOpen(folder, real, work);
+        ThroughOpenFolder(folder, real, work);
     }
 
     public static string NotOwned(string path, Account owner) =>
         $"{path} does not belong to {owner.Name}, so drcm leaves it alone; correct the link that leads there, "
         + "or change its owner";
 
-    private static void InOpen(string folder, string path, Action<string> work) =>
+    private static void ThroughOpenFolder(string folder, string path, Action<string> work) =>
         OpenFolder.Use("/", folder, open => work(open[Path.GetFileName(path)]));
 
-    private static string Resolved(string path, int links)
+    private static string ResolveTrustedLinks(string path, int linksLeft)
     {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (Path.GetDirectoryName(path) is not { } above)
+        if (Path.GetDirectoryName(path) is not { } parent)
             return path;
-        var folder = Resolved(above, links);
+        var folder = ResolveTrustedLinks(parent, linksLeft);
         var entry = Path.Combine(folder, Path.GetFileName(path));
         if (new FileInfo(entry).LinkTarget is not { } target)
             return entry;
-        var maker = FileFacts.Of(entry, followsLink: false)?.User;
-        return links > 0 && (maker == 0 || maker == Posix.EffectiveUser())
-            ? Resolved(Path.GetFullPath(target, folder), links - 1)
+        var linkOwner = FileFacts.Of(entry, followsLink: false)?.User;
+        var isTrusted = linkOwner == 0 || linkOwner == Posix.EffectiveUser();
+        return linksLeft > 0 && isTrusted
+            ? ResolveTrustedLinks(Path.GetFullPath(target, folder), linksLeft - 1)
             : throw new IOException(
                 $"{entry} is a link that root has not made, so drcm changes nothing in {target} as root; "
                     + "give that folder to the account of PostgreSQL, or correct the link"

@@ -16,7 +16,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         "they are from before a restore, and may have commits that the restored data lack"
     );
 
-    private readonly string _path = $"{context.StateFile.Path}@restored";
+    private readonly string _offerFile = $"{context.StateFile.Path}@restored";
     private readonly DatabaseFiles _files = context.Files;
 
     /// <summary>Names the restored data, and records their folder. Call before the restore is proposed to the
@@ -26,7 +26,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
     public string Offer(string folder)
     {
         var name = context.StateFile.NewName();
-        DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{name}\n{OwnFolder.At(folder, null).Line}"));
+        DurableFile.Replace(_offerFile, Encoding.UTF8.GetBytes($"{name}\n{OwnFolder.At(folder, null).Line}"));
         return name;
     }
 
@@ -36,18 +36,22 @@ internal sealed class RestoredExchange(ReplicaContext context)
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, MaintenanceHold maintenance, CancellationToken cancellationToken)
     {
-        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.StateFile.Stored.Name == name)
+        if (order.Loss?.Copy is not { } name || !File.Exists(_offerFile) || context.StateFile.Stored.Name == name)
             return;
-        if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line])
+        if (
+            (await File.ReadAllTextAsync(_offerFile, cancellationToken)).Split('\n')
+            is not [var offeredName, var folderLine]
+        )
             return;
-        if (offered != name || OwnFolder.Parse(line) is not { } restored)
+        if (offeredName != name || OwnFolder.Parse(folderLine) is not { } restored)
             return;
         maintenance.ThrowIfOn();
         var settings = new LocalSettings(_files, context.Folders);
         // After an interrupted exchange, it is not known whether the administrator's files were left in the former
         // data.
         var isUnused = false;
-        if (!(restored with { Path = _files.Data }).IsThere)
+        var isSwapped = (restored with { Path = _files.Data }).IsThere;
+        if (!isSwapped)
         {
             if (!restored.IsThere)
                 throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
@@ -57,14 +61,15 @@ internal sealed class RestoredExchange(ReplicaContext context)
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
             await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);
         }
+        // After the swap, this path has the former data.
         if (Directory.Exists(restored.Path))
-            Keep(restored.Path, isUnused ? FormerData.Unused : BeforeRestore);
+            SetAsideFormerData(restored.Path, isUnused ? FormerData.Unused : BeforeRestore);
         settings.Restore();
         context.StateFile.AdoptName(name);
-        File.Delete(_path);
+        File.Delete(_offerFile);
     }
 
-    private void Keep(string folder, FormerData former)
+    private void SetAsideFormerData(string folder, FormerData former)
     {
         var ending = KeptData.Replaced + SiblingFolders.Timestamp(context.Time);
         var kept = SiblingFolders.Unused(SiblingFolders.Of(_files, ending));
@@ -74,9 +79,9 @@ internal sealed class RestoredExchange(ReplicaContext context)
             is { IsMountPoint: false, IsOwned: true, UserFile: null } disk
             ? [disk.Place]
             : [];
-        var spaces = KeptTablespaces.SetAside(_files, kept, ending, why =>
+        var tablespaces = KeptTablespaces.SetAside(_files, kept, ending, why =>
             context.Notice($"{context.Database}: a tablespace of {kept} stays until you delete it, in {why}")
         );
-        KeptData.Keep(context, kept, former, [.. wal, .. spaces]);
+        KeptData.Keep(context, kept, former, [.. wal, .. tablespaces]);
     }
 }

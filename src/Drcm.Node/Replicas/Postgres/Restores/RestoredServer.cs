@@ -24,7 +24,7 @@ internal sealed class RestoredServer
     /// <c>max_connections</c> has to be higher.</summary>
     private const int StartsMax = 8;
 
-    private const string Replay = """
+    private const string ReplayStateQuery = """
         select pg_is_in_recovery(), (select wait_event from pg_stat_activity where backend_type = 'startup'),
             date_trunc('milliseconds', pg_last_xact_replay_timestamp())
         """;
@@ -61,20 +61,20 @@ internal sealed class RestoredServer
     /// <summary>The text after <see cref="Header"/> in its settings, such as the target time; null: drcm has not
     /// prepared the folder.</summary>
     public string? Note =>
-        Lines is [var first, ..] && first.StartsWith(Header, StringComparison.Ordinal)
+        SettingLines is [var first, ..] && first.StartsWith(Header, StringComparison.Ordinal)
             ? first[Header.Length..].Trim()
             : null;
 
     /// <summary>Whether the server still has WAL to fetch from the archive.</summary>
-    public bool IsRecovering => Recovery().Length > 0;
+    public bool IsRecovering => PendingRecoverySettings().Length > 0;
 
-    private string[] Lines => Files.Owner.TextOf(Files.OwnSettings).Split('\n');
+    private string[] SettingLines => Files.Owner.TextOf(Files.OwnSettings).Split('\n');
 
     private string RecoverySignal => Path.Combine(Files.Data, "recovery.signal");
 
     /// <summary>The settings that isolate the server, for its command line. They override all files, also
     /// <c>postgresql.auto.conf</c> of the backup.</summary>
-    private string[] FixedSettings =>
+    private string[] IsolationSettings =>
         [
             $"data_directory={Files.Data}",
             $"hba_file={Files.OwnAccess}",
@@ -107,7 +107,7 @@ internal sealed class RestoredServer
     /// <exception cref="IOException">A disk operation failed.</exception>
     public void Prepare(string note)
     {
-        Write(note, Recovery());
+        WriteSettings(note, PendingRecoverySettings());
         _server.WriteStandbySignal();
         Files.Owner.Do(() => File.Delete(RecoverySignal));
     }
@@ -117,24 +117,28 @@ internal sealed class RestoredServer
     /// <exception cref="DatabaseException">It does not get there.</exception>
     public async Task<string?> OpenAsync(Func<string, Task> say, CancellationToken cancellationToken)
     {
-        var (reportedAt, hasTarget) = (_live.Time.GetTimestamp(), Recovery().Any(IsTarget));
+        var (reportedAt, hasTarget) = (_live.Time.GetTimestamp(), PendingRecoverySettings().Any(IsTarget));
         await using var local = new LocalSession(Files);
         for (var starts = 0; ; await Task.Delay(PollInterval, _live.Time, cancellationToken))
         {
             if (_server.Running is not { IsReady: true })
                 await StartAsync(starts++, cancellationToken);
             var session = await local.GetAsync(cancellationToken);
-            if (await session.AskAsync(Replay, cancellationToken) is not [[var isReplica, var waits, var newest]])
+            if (
+                await session.AskAsync(ReplayStateQuery, cancellationToken)
+                is not [[var isReplica, var waitEvent, var lastCommitTime]]
+            )
                 continue;
+            // A limit such as max_connections is too low for the WAL. The next start raises it.
             if (await new ServerLimits(Files).IsReplayPausedAsync(session, cancellationToken))
                 await _server.StopAtOnceAsync();
-            else if (isReplica == "f" || waits == "RecoveryPause")
-                return newest;
-            else if (waits == "RecoveryRetrieveRetryInterval")
-                return hasTarget ? throw new DatabaseException(WhyTargetNotReached(newest)) : newest;
-            if (newest is null || _live.Time.GetElapsedTime(reportedAt) < ProgressInterval)
+            else if (isReplica == "f" || waitEvent == "RecoveryPause")
+                return lastCommitTime;
+            else if (waitEvent == "RecoveryRetrieveRetryInterval")
+                return hasTarget ? throw new DatabaseException(WhyTargetNotReached(lastCommitTime)) : lastCommitTime;
+            if (lastCommitTime is null || _live.Time.GetElapsedTime(reportedAt) < ProgressInterval)
                 continue;
-            await say($"It has the commits up to {newest}.");
+            await say($"It has the commits up to {lastCommitTime}.");
             reportedAt = _live.Time.GetTimestamp();
         }
     }
@@ -164,11 +168,14 @@ internal sealed class RestoredServer
             throw new DatabaseException($"it has crashed; see {Files.Log}");
         var timeline = TimelineFile.Newest(Files);
         // A restore to the newest timeline stops at the first history file that the archive lacks.
-        var left = Math.Min(highest, TimelineFile.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
-        var later = Enumerable.Range(left + 1, timeline - left);
-        int[] lacking = [.. later.Where(number => number > highest || archived?.Contains(number) == false)];
-        ReserveTimelines(lacking);
-        new ArchiveQueue(Files).Add(lacking.Select(t => new WalEnd(t, 0)));
+        var lastSharedTimeline = Math.Min(highest, TimelineFile.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
+        var laterTimelines = Enumerable.Range(lastSharedTimeline + 1, timeline - lastSharedTimeline);
+        int[] unarchivedTimelines =
+        [
+            .. laterTimelines.Where(number => number > highest || archived?.Contains(number) == false),
+        ];
+        ReserveTimelines(unarchivedTimelines);
+        new ArchiveQueue(Files).Add(unarchivedTimelines.Select(t => new WalEnd(t, 0)));
         return new WalEnd(timeline, ControlFile.Of(Files).Checkpoint);
     }
 
@@ -178,10 +185,12 @@ internal sealed class RestoredServer
     private static bool IsTarget(string line) =>
         OverridingSettings.NameOf(line) is not ("restore_command" or "recovery_target_timeline");
 
-    private string WhyTargetNotReached(string? newest) =>
-        $"the archive has no commit after that time; {(newest is null ? "" : $"its newest one is of {newest}; ")}"
+    private string WhyTargetNotReached(string? lastCommitTime) =>
+        "the archive has no commit after that time; "
+        + $"{(lastCommitTime is null ? "" : $"its newest one is of {lastCommitTime}; ")}"
         + $"name an earlier time, or see in {Files.Log} whether a file is missing";
 
+    /// <summary>Writes placeholder history files, so that PostgreSQL skips these timeline numbers.</summary>
     private void ReserveTimelines(IEnumerable<int> timelines)
     {
         foreach (var file in timelines.Select(timeline => Path.Combine(Files.Wal, $"{timeline:X8}.history")))
@@ -193,23 +202,25 @@ internal sealed class RestoredServer
 
     /// <summary>The lines that fetch WAL and end the replay. After a promotion, they would lead off the new
     /// timeline.</summary>
-    private string[] Recovery()
+    private string[] PendingRecoverySettings()
     {
-        bool Has(string path) => FileFacts.Of(path) is not null;
-        var isFresh = Note is null;
-        var isDue = isFresh
-            ? Has(RecoverySignal) || Has(Files.StandbySignal)
-            : Has(Files.BackupLabel) || ControlFile.Of(Files).IsReplica;
-        var lines = isFresh ? Files.Owner.TextOf(Path.Combine(Files.Data, "postgresql.auto.conf")).Split('\n') : Lines;
+        bool Exists(string path) => FileFacts.Of(path) is not null;
+        var isUnprepared = Note is null;
+        var needsRecovery = isUnprepared
+            ? Exists(RecoverySignal) || Exists(Files.StandbySignal)
+            : Exists(Files.BackupLabel) || ControlFile.Of(Files).IsReplica;
+        var lines = isUnprepared
+            ? Files.Owner.TextOf(Path.Combine(Files.Data, "postgresql.auto.conf")).Split('\n')
+            : SettingLines;
         return
         [
             .. lines
-                .Where(line => isDue && RecoverySettingNames.Contains(OverridingSettings.NameOf(line)))
+                .Where(line => needsRecovery && RecoverySettingNames.Contains(OverridingSettings.NameOf(line)))
                 .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal)),
         ];
     }
 
-    private void Write(string note, string[] recovery)
+    private void WriteSettings(string note, string[] recovery)
     {
         Files.Owner.Store(Files.OwnAccess, $"local all \"{Files.Owner.Name}\" peer\n");
         Files.Owner.Store(
@@ -221,7 +232,7 @@ internal sealed class RestoredServer
                         $"{Header} {note}",
                         $"include {PostgresSections.Quote(_live.Settings)}",
                         $"include_if_exists {PostgresSections.Quote(_live.SharedSettings)}",
-                        .. FixedSettings
+                        .. IsolationSettings
                             .Select(setting => setting.Split('=', 2))
                             .Select(s => $"{s[0]} = {PostgresSections.Quote(s[1])}"),
                         .. PostgresSections.OfRestores.Select(name => $"{name} = ''"),
@@ -236,7 +247,7 @@ internal sealed class RestoredServer
     private async Task StartAsync(int starts, CancellationToken cancellationToken)
     {
         var log = new ServerLog(Files);
-        var (title, since) = ("", _live.Time.GetTimestamp());
+        var (lastWalFile, progressAt) = ("", _live.Time.GetTimestamp());
         while (_server.Running is not { IsReady: true })
         {
             if (_server.Running is null)
@@ -245,17 +256,18 @@ internal sealed class RestoredServer
                     throw new DatabaseException(log.Reason() ?? $"it ends; see {Files.Log}");
                 RemoveReservations();
                 Prepare(Note ?? "");
-                await _server.StartAsync(FixedSettings, cancellationToken);
+                await _server.StartAsync(IsolationSettings, cancellationToken);
             }
-            var now = string.Concat(
+            // The title of the startup process ends with the WAL file that it replays or waits for.
+            var walFile = string.Concat(
                 Postmaster
                     .Titles(Files)
                     .Where(t => t.Contains("startup", StringComparison.Ordinal))
                     .Select(t => t.Split(' ')[^1])
             );
-            if (now != title)
-                (title, since) = (now, _live.Time.GetTimestamp());
-            if (_live.Time.GetElapsedTime(since) > FileTimeout)
+            if (walFile != lastWalFile)
+                (lastWalFile, progressAt) = (walFile, _live.Time.GetTimestamp());
+            if (_live.Time.GetElapsedTime(progressAt) > FileTimeout)
                 throw new DatabaseException($"it waits for WAL, and accepts no session; see {Files.Log}");
             await Task.Delay(PollInterval, _live.Time, cancellationToken);
         }

@@ -13,12 +13,12 @@ internal sealed class ClosedReplica(DatabaseFiles files)
 {
     /// <summary>How many polls must find the startup process asleep before the replica counts as closed. That process
     /// sleeps only when it waits for WAL. A wrong guess only costs time.</summary>
-    private const int SleepsMin = 20;
+    private const int SleepingPollsMin = 20;
 
     private const string BackupStart = "START WAL LOCATION: ";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PromoteTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Waits for a start, unless the server turns out to be closed.</summary>
     /// <param name="start">Waits for a session. The server outlasts its cancellation.</param>
@@ -26,10 +26,10 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     {
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var (started, closed) = (start(waiting.Token), IsClosedAsync(() => true, waiting.Token));
-        var first = await Task.WhenAny(started, closed);
+        var firstFinished = await Task.WhenAny(started, closed);
         await waiting.CancelAsync();
         await Task.WhenAll(started, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await first;
+        await firstFinished;
     }
 
     /// <summary>Waits until the server accepts sessions, has ended, or turns out to be closed.</summary>
@@ -58,7 +58,7 @@ internal sealed class ClosedReplica(DatabaseFiles files)
         _ = await new DatabasePrograms(files).RunAsync(
             "pg_ctl",
             ["promote", "--no-wait", "-D", files.Data],
-            Timeout,
+            PromoteTimeout,
             cancellationToken
         );
         while (Postmaster.Of(files) is { IsReady: false })
@@ -67,16 +67,16 @@ internal sealed class ClosedReplica(DatabaseFiles files)
 
     private async Task<bool> IsClosedAsync(Func<bool> isStarting, CancellationToken cancellationToken)
     {
-        int[] replay = [];
-        for (var sleeps = 0; sleeps < SleepsMin; )
+        int[] startupPids = [];
+        for (var sleepingPolls = 0; sleepingPolls < SleepingPollsMin; )
         {
             if (!isStarting())
                 return false;
             await Task.Delay(PollInterval, files.Time, cancellationToken);
-            if (replay is [])
-                replay = [.. Postmaster.Named(files, "startup")];
-            if (replay.Any(id => ProcessStat.Of(id) is { State: 'S' }))
-                sleeps++;
+            if (startupPids is [])
+                startupPids = [.. Postmaster.Named(files, "startup")];
+            if (startupPids.Any(id => ProcessStat.Of(id) is { State: 'S' }))
+                sleepingPolls++;
         }
         return true;
     }

@@ -8,12 +8,12 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// probe needs neither the log nor cm.cfg. One call at a time.</summary>
 /// <remarks><c>PrimaryWatch</c> uses it when the node's lease runs out, as after a loss of quorum. It stops a primary
 /// whose commits are not confirmed, so that clients move to the new one.</remarks>
-/// <param name="server">The main process.</param>
-internal sealed class CommitProbe(int server) : IAsyncDisposable
+/// <param name="postmasterPid">The main process.</param>
+internal sealed class CommitProbe(int postmasterPid) : IAsyncDisposable
 {
-    private const string Commit = "select pg_logical_emit_message(true, 'drcm', '')";
+    private const string EmptyCommit = "select pg_logical_emit_message(true, 'drcm', '')";
 
-    private (DatabaseFiles Files, LocalSession Session)? _found;
+    private (DatabaseFiles Files, LocalSession Session)? _connection;
 
     /// <summary>Makes the empty commit, and waits until the synchronous replicas have confirmed it.</summary>
     /// <returns>True also for a server that is stopping in order, whose last checkpoint should not be cut off. False:
@@ -22,12 +22,12 @@ internal sealed class CommitProbe(int server) : IAsyncDisposable
     {
         try
         {
-            var (files, local) = _found ??= Find();
+            var (files, local) = _connection ??= LocateServer();
             var isStopping = Postmaster.Of(files) is { IsStopping: true };
             if (isStopping)
                 await local.DisposeAsync();
             else
-                _ = await (await local.GetAsync(cancellationToken)).AskAsync(Commit, cancellationToken);
+                _ = await (await local.GetAsync(cancellationToken)).AskAsync(EmptyCommit, cancellationToken);
             return true;
         }
         catch (Exception e)
@@ -38,13 +38,13 @@ internal sealed class CommitProbe(int server) : IAsyncDisposable
     }
 
     /// <summary>Closes the session. The next call opens another one.</summary>
-    public ValueTask DisposeAsync() => _found?.Session.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => _connection?.Session.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>Finds what a session needs: the data directory, which is the server's working directory, and its
     /// owner.</summary>
-    private (DatabaseFiles, LocalSession) Find()
+    private (DatabaseFiles, LocalSession) LocateServer()
     {
-        var data = FileFacts.RealPath($"/proc/{server}/cwd");
+        var data = FileFacts.RealPath($"/proc/{postmasterPid}/cwd");
         var files = new DatabaseFiles(data, Settings: "", Programs: "", Version: 0, FileOwner.Of(data), Log: "");
         return (files, new LocalSession(files));
     }

@@ -12,10 +12,10 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// WAL.</summary>
     private const int AttemptsMax = 8;
 
-    private const int Hangup = 1;
-    private const int Interrupt = 2;
-    private const int Quit = 3;
-    private const int Continue = 18;
+    private const int SigHup = 1;
+    private const int SigInt = 2;
+    private const int SigQuit = 3;
+    private const int SigCont = 18;
 
     /// <summary>SIGSTOP for the main process: existing sessions go on, and no new one begins.</summary>
     internal const int Halt = 19;
@@ -31,7 +31,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     /// <summary>The variable that makes sessions give up the daemon's protection from the out-of-memory killer. The
     /// postmaster keeps that protection.</summary>
-    private const string OutOfMemory = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
+    private const string OomAdjustVariable = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
 
     private readonly DatabasePrograms _programs = new(files);
 
@@ -64,12 +64,12 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         WriteStandbySignal();
         _ = OverridingSettings.Remove(files, notice);
-        await AroundStart(() => StartWithNeedsAsync(settings, cancellationToken));
+        await AroundStart(() => StartWithRepairsAsync(settings, cancellationToken));
     }
 
     /// <summary>Makes the folders and raises the limits, such as <c>max_connections</c>, without which the server does
     /// not start.</summary>
-    private async Task StartWithNeedsAsync(string[] settings, CancellationToken cancellationToken)
+    private async Task StartWithRepairsAsync(string[] settings, CancellationToken cancellationToken)
     {
         var folders = new ServerFolders(files);
         folders.MakeLog();
@@ -80,7 +80,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         {
             if (++attempts == AttemptsMax)
                 throw new DatabaseException(why) { IsOfStart = true };
-            var former = raised;
+            var previouslyRaised = raised;
             try
             {
                 raised =
@@ -89,7 +89,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
                         .Concat(await new ServerLimits(files).TooLowAsync(cancellationToken))
                         .Distinct(StringComparer.Ordinal),
                 ];
-                if (await folders.MakeAsync(cancellationToken) || raised.Length > former.Length)
+                if (await folders.MakeAsync(cancellationToken) || raised.Length > previouslyRaised.Length)
                     continue;
             }
             catch (DatabaseException e)
@@ -122,14 +122,14 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     public void Reload()
     {
         if (Running is { } server)
-            _ = Posix.Kill(server.Id, Hangup);
+            _ = Posix.Kill(server.Id, SigHup);
     }
 
     /// <summary>Begins a fast shutdown, and does not wait for its end.</summary>
     public void End()
     {
         if (Running is { } server)
-            _ = Posix.Kill(server.Id, Interrupt);
+            _ = Posix.Kill(server.Id, SigInt);
     }
 
     /// <summary>Stops the server with a fast shutdown, which ends all sessions and writes a checkpoint.</summary>
@@ -137,11 +137,11 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         End();
-        var written = default(long?);
+        var checkpointSeenAt = default(long?);
         while (Postmaster.Processes(files).Any())
         {
-            written = ControlFile.Of(files).IsStopped ? written ?? Time.GetTimestamp() : null;
-            if (written is { } at && Time.GetElapsedTime(at) > LingerTimeout)
+            checkpointSeenAt = ControlFile.Of(files).IsStopped ? checkpointSeenAt ?? Time.GetTimestamp() : null;
+            if (checkpointSeenAt is { } at && Time.GetElapsedTime(at) > LingerTimeout)
             {
                 notice?.Invoke("PostgreSQL has written its data, and is ended: its archive or a reader of WAL hangs");
                 await StopAtOnceAsync();
@@ -152,7 +152,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     /// <summary>Ends <see cref="Halt"/>.</summary>
     /// <param name="server">The main process.</param>
-    internal static void LetClientsIn(int server) => _ = Posix.Kill(server, Continue);
+    internal static void LetClientsIn(int server) => _ = Posix.Kill(server, SigCont);
 
     /// <summary>Stops without a checkpoint and without waiting for replicas. Returns when no process is left that could
     /// acknowledge a commit.</summary>
@@ -160,16 +160,16 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     {
         if (Running is { } server)
         {
-            _ = Posix.Kill(server.Id, Quit);
+            _ = Posix.Kill(server.Id, SigQuit);
             LetClientsIn(server.Id);
         }
         var began = Time.GetTimestamp();
-        while (Postmaster.Processes(files).ToArray() is { Length: > 0 } left)
+        while (Postmaster.Processes(files).ToArray() is { Length: > 0 } remaining)
         {
             // Without its postmaster, nobody ends a process.
             if (Running is null || Time.GetElapsedTime(began) > QuitTimeout)
             {
-                foreach (var process in left)
+                foreach (var process in remaining)
                     _ = Posix.Kill(process, Posix.SigKill);
             }
             await Task.Delay(PollInterval, Time);
@@ -177,13 +177,13 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     }
 
     /// <summary>Runs <c>pg_ctl start</c> once, and returns the reason if it fails.</summary>
-    /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
-    /// <param name="settings">Null: drcm's file.</param>
+    /// <param name="overrides">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
+    /// <param name="configFile">Null: drcm's file.</param>
     /// <returns>Null: the server runs.</returns>
     private async Task<string?> TryStartAsync(
-        string[] raised,
+        string[] overrides,
         CancellationToken cancellationToken,
-        string? settings = null
+        string? configFile = null
     )
     {
         var (log, directory) = (new ServerLog(files), Path.GetDirectoryName(files.Settings)!);
@@ -192,9 +192,9 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         [
             "-D",
             directory,
-            .. raised.Prepend($"config_file={settings ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s]),
+            .. overrides.Prepend($"config_file={configFile ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s]),
         ];
-        string[] words =
+        string[] arguments =
         [
             "start",
             "-l",
@@ -205,22 +205,22 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             "-o",
             string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
         ];
-        var context = new ServerEnvironment(files);
-        if (context.Problem is { } problem)
+        var serverEnvironment = new ServerEnvironment(files);
+        if (serverEnvironment.Problem is { } problem)
             notice?.Invoke(problem);
         try
         {
             Task LaunchAsync(CancellationToken token) =>
                 _programs.RunAsync(
                     "pg_ctl",
-                    words,
+                    arguments,
                     StartTimeout,
                     token,
-                    environment: [OutOfMemory, $"PGDATA={directory}"],
-                    ofOwner: context.Variables
+                    environment: [OomAdjustVariable, $"PGDATA={directory}"],
+                    ofOwner: serverEnvironment.Variables
                 );
             await (
-                settings is null
+                configFile is null
                     ? new ClosedReplica(files).StartAsync(LaunchAsync, cancellationToken)
                     : LaunchAsync(cancellationToken)
             );
@@ -229,7 +229,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         catch (DatabaseException e)
         {
-            var reason = log.Reason() ?? (settings is null ? await WhyNotReadAsync(cancellationToken) : null);
+            var reason = log.Reason()
+                ?? (configFile is null ? await FindConfigurationErrorAsync(cancellationToken) : null);
             return reason is not null
                 ? $"PostgreSQL does not start: {reason}"
                 : new ServerFolders(files).WhyNoLog() ?? e.Message;
@@ -238,7 +239,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     /// <summary>The error in the configuration files; null: there is none. If they are outside the data directory,
     /// pg_ctl reads them before any server writes a log.</summary>
-    private async Task<string?> WhyNotReadAsync(CancellationToken cancellationToken)
+    private async Task<string?> FindConfigurationErrorAsync(CancellationToken cancellationToken)
     {
         try
         {

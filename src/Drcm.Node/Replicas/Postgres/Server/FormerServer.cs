@@ -16,9 +16,10 @@ internal sealed class FormerServer(ReplicaContext context)
     private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
     private readonly DatabaseFiles _files = context.Files;
-    private readonly string _path = $"{context.StateFile.Path}@before";
+    private readonly string _recordFile = $"{context.StateFile.Path}@before";
 
-    public bool IsNoted => File.Exists(_path);
+    /// <summary>Whether the record exists, so that the former state can be restored.</summary>
+    public bool IsNoted => File.Exists(_recordFile);
 
     /// <summary>Stores unit, role, and the settings that drcm will turn into comments.</summary>
     /// <exception cref="IOException">Not stored.</exception>
@@ -32,7 +33,7 @@ internal sealed class FormerServer(ReplicaContext context)
             File.Exists(_files.StandbySignal) ? ReplicaMark : "",
             .. OverridingSettings.In(_files),
         ];
-        DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+        DurableFile.Replace(_recordFile, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
     }
 
     /// <exception cref="IOException">It is still noted.</exception>
@@ -40,8 +41,8 @@ internal sealed class FormerServer(ReplicaContext context)
     {
         if (!IsNoted)
             return;
-        File.Delete(_path);
-        DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
+        File.Delete(_recordFile);
+        DurableFile.FlushDirectory(Path.GetDirectoryName(_recordFile)!);
     }
 
     /// <summary>Removes drcm's settings, restores the recorded ones, and starts the server without drcm.</summary>
@@ -51,12 +52,13 @@ internal sealed class FormerServer(ReplicaContext context)
     {
         if (
             !IsNoted
-            || (await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n')
+            || (await File.ReadAllTextAsync(_recordFile, cancellationToken)).Split('\n')
                 is not [var unit, var role, .. var settings]
         )
             return;
         var server = new DatabaseServer(_files);
-        if (server.Running?.IsOwn(_files) != false)
+        var runsWithoutDrcm = server.Running?.IsOwn(_files) == false;
+        if (!runsWithoutDrcm)
             await server.StopAsync(cancellationToken);
         DatabaseSettings.Remove(_files);
         OverridingSettings.Restore(_files, settings);

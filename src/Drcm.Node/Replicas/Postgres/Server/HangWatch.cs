@@ -16,7 +16,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
     /// in the log before the server is stopped.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>The log would withdraw the database if this node gave up.</summary>
+    /// <summary>Whether the cluster would undo <c>drcm postgres init</c> if this node gave up.</summary>
     public bool MayGiveUp => context.MayGiveUp() && !maintenance.IsOn && new FormerServer(context).IsNoted;
 
     /// <summary>Runs an operation on the server, and aborts it if the server hangs. Its exceptions are passed
@@ -24,24 +24,24 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
     /// <returns>Why the work was ended; null: it is done.</returns>
     public async Task<string?> RunAsync(Func<CancellationToken, Task> start, CancellationToken cancellationToken)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var first = _server.Running?.Id;
-        var work = start(end.Token);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var initialPid = _server.Running?.Id;
+        var work = start(abort.Token);
         try
         {
-            if (!await HangsAsync(work, first))
+            if (!await HangsAsync(work, initialPid))
             {
                 await work;
                 return null;
             }
-            await end.CancelAsync();
+            await abort.CancelAsync();
             maintenance.MayStart = true;
             // A promotion cannot be cancelled, but fails without its server. A foreign server may still serve.
             do
             {
                 if (_server.Running is not { IsReady: true } running || running.IsOwn(context.Files))
                     await _server.StopAtOnceAsync();
-            } while (!await HasEndedAsync(work));
+            } while (!await EndsWithinPollAsync(work));
             context.Notice($"{context.Database}: {Problem}");
             return Problem;
         }
@@ -51,7 +51,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
         }
     }
 
-    private async Task<bool> HasEndedAsync(Task work)
+    private async Task<bool> EndsWithinPollAsync(Task work)
     {
         await work.WaitAsync(PollInterval, context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return work.IsCompleted;
@@ -59,24 +59,25 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
 
     /// <summary>Polls until the work ends (false), or the server has been idle for the timeout (true). It counts polls
     /// instead of time, because a pause of the whole host is no hang of the server.</summary>
-    /// <param name="first">The main process before the work.</param>
-    private async Task<bool> HangsAsync(Task work, int? first)
+    /// <param name="initialPid">The main process before the work.</param>
+    private async Task<bool> HangsAsync(Task work, int? initialPid)
     {
-        var (activity, idle) = (new ServerActivity(), TimeSpan.Zero);
-        while (!await HasEndedAsync(work))
+        var (activity, idleTime) = (new ServerActivity(), TimeSpan.Zero);
+        while (!await EndsWithinPollAsync(work))
         {
-            var isBeginning = MayGiveUp;
-            var (timeout, when) = isBeginning
+            var isInitialising = MayGiveUp;
+            var (timeout, when) = isInitialising
                 ? (context.IdleTimeout, "on its way to the primary")
                 : (context.HungAfter(), "in a takeover");
             var isIdle =
-                (isBeginning || MayRestart(first)) && !activity.HasWorked(ServerActivity.WorkersOf(context.Files));
-            idle = isIdle ? idle + PollInterval : TimeSpan.Zero;
+                (isInitialising || MayRestart(initialPid))
+                && !activity.HasWorked(ServerActivity.WorkersOf(context.Files));
+            idleTime = isIdle ? idleTime + PollInterval : TimeSpan.Zero;
             Problem =
-                idle >= timeout / 2
+                idleTime >= timeout / 2
                     ? $"PostgreSQL hangs {when}, without an error; see {ServerLog.PathOf(context.Files)}"
                     : null;
-            if (idle >= timeout)
+            if (idleTime >= timeout)
                 return true;
         }
         return false;
@@ -84,6 +85,6 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
 
     /// <summary>Whether a restart could help. A start that the work itself has begun is left alone: the next one would
     /// be no faster.</summary>
-    private bool MayRestart(int? first) =>
-        _server.Running is { } running && running.IsOwn(context.Files) && (running.IsReady || running.Id == first);
+    private bool MayRestart(int? initialPid) =>
+        _server.Running is { } running && running.IsOwn(context.Files) && (running.IsReady || running.Id == initialPid);
 }

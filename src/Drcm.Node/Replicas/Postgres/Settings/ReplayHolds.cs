@@ -12,7 +12,7 @@ internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold mainte
 
     /// <summary>Asks whether the replay is paused, and whether it is delayed. drcm's file overrides a delay in all
     /// files but that of <c>ALTER SYSTEM</c>.</summary>
-    private static readonly string Query = $"""
+    private static readonly string PauseAndDelayQuery = $"""
         select pg_is_wal_replay_paused(),
           exists (select from pg_settings where name = '{Delay}' and setting <> '0' and {OverridingSettings.Condition})
         where pg_is_in_recovery()
@@ -26,14 +26,15 @@ internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold mainte
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task EndAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (isPaused, isDelayed) = await session.AskAsync(Query, cancellationToken) is [[var paused, var delayed]]
+        var (isPaused, isDelayed) = await session.AskAsync(PauseAndDelayQuery, cancellationToken)
+            is [[var paused, var delayed]]
             ? (paused == "t", delayed == "t")
             : (false, false);
-        var isLeft = maintenance.IsOn && (isPaused || isDelayed);
-        LeftForMaintenance = isLeft
+        var staysForMaintenance = maintenance.IsOn && (isPaused || isDelayed);
+        LeftForMaintenance = staysForMaintenance
             ? $"its replay is {(isPaused ? "paused" : "delayed")} until " + "the maintenance ends"
             : null;
-        if (isLeft)
+        if (staysForMaintenance)
             return;
         if (isPaused)
         {

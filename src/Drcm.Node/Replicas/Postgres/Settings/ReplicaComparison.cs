@@ -12,29 +12,30 @@ internal sealed class ReplicaComparison(ReplicaContext context)
 
     /// <summary>Lists the rules of <c>pg_hba.conf</c>. It omits lines for replication, which name other nodes, and
     /// options, which may have a password.</summary>
-    private const string Access = $"""
+    private const string HbaRulesQuery = $"""
         select concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','),
           address, netmask, auth_method)
         from pg_hba_file_rules
         where error is null and database <> array['replication'] and user_name <> array['{PrimaryAddress.Role}']
         """;
 
-    private const string Altered =
+    private const string AutoConfQuery =
         "select encode(pg_read_binary_file('postgresql.auto.conf', 0, 1000000, true), 'escape')";
 
-    private const string Archives = "select current_setting('archive_mode')";
+    private const string ArchiveModeQuery = "select current_setting('archive_mode')";
 
-    private static readonly string Locales = $"""
+    /// <summary>Lists one database for each locale, except the locale of this session.</summary>
+    private static readonly string OtherLocalesQuery = $"""
         select min(datname::text), datcollate, datctype from pg_database where datallowconn
         group by 2, 3 having not bool_or(datname = current_database()) order by 1 limit {DatabasesMax}
         """;
 
     /// <summary>Lists the databases, the newest first.</summary>
-    private static readonly string Databases = $"""
+    private static readonly string DatabasesQuery = $"""
         select datname from pg_database where datallowconn and not datistemplate order by oid desc limit {DatabasesMax}
         """;
 
-    private string[] _lacking = [];
+    private string[] _loggedMissingRules = [];
 
     /// <summary>What the last comparison has found, see <see cref="DifferingSettings"/>.</summary>
     public string[] Differing { get; private set; } = [];
@@ -47,44 +48,58 @@ internal sealed class ReplicaComparison(ReplicaContext context)
     /// <exception cref="DatabaseException">A server does not answer.</exception>
     public async Task<string?> WhyNotAlikeAsync(
         Postmaster server,
-        DatabaseSession own,
+        DatabaseSession localSession,
         PrimaryAddress primary,
         CancellationToken cancellationToken
     )
     {
-        if (await WhyClosedAsync(server, own, cancellationToken) is { } why)
+        if (await WhyClosedAsync(server, localSession, cancellationToken) is { } why)
             return why;
-        if (await SettingFaults.OfPortAsync(own, context.Database, context.Files.Port, cancellationToken) is { } port)
-            return port;
-        if (await WhyNoFunctionsAsync(server, own, cancellationToken) is { } lack)
-            return lack;
-        await using var other = await DatabaseSession.OpenAsync(primary, context.Files.Owner, cancellationToken);
-        Differing = await DifferingSettings.FindAsync(own, other, cancellationToken);
         if (
-            await own.OneAsync(Archives, cancellationToken) is var mode
-            && await other.OneAsync(Archives, cancellationToken) is var wanted
-            && mode != wanted
+            await SettingFaults.OfPortAsync(localSession, context.Database, context.Files.Port, cancellationToken) is
+            { } port
         )
-            return $"archive_mode is {mode} there, and {wanted} on the primary; "
+            return port;
+        if (await WhyNoFunctionsAsync(server, localSession, cancellationToken) is { } missingLibrary)
+            return missingLibrary;
+        await using var primarySession = await DatabaseSession.OpenAsync(
+            primary,
+            context.Files.Owner,
+            cancellationToken
+        );
+        Differing = await DifferingSettings.FindAsync(localSession, primarySession, cancellationToken);
+        if (
+            await localSession.OneAsync(ArchiveModeQuery, cancellationToken) is var mode
+            && await primarySession.OneAsync(ArchiveModeQuery, cancellationToken) is var primaryMode
+            && mode != primaryMode
+        )
+            return $"archive_mode is {mode} there, and {primaryMode} on the primary; "
                 + "give all nodes the same settings for the archive";
-        var (there, here) = (await LinesAsync(other, cancellationToken), await LinesAsync(own, cancellationToken));
-        string[] lacking = [.. there.Except(here, StringComparer.Ordinal)];
+        var (primaryRules, localRules) = (
+            await ReadHbaRulesAsync(primarySession, cancellationToken),
+            await ReadHbaRulesAsync(localSession, cancellationToken)
+        );
+        string[] missingRules = [.. primaryRules.Except(localRules, StringComparer.Ordinal)];
         // The lines go only to the log file, because the status can be read without a login.
-        if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking))
+        if (missingRules.Length > 0 && !missingRules.SequenceEqual(_loggedMissingRules))
             context.Notice(
                 $"{context.Database}: {context.Files.Access} lacks these lines of the primary: "
-                    + $"{string.Join("; ", lacking)}"
+                    + $"{string.Join("; ", missingRules)}"
             );
-        _lacking = lacking;
-        if (lacking.Length > 0)
+        _loggedMissingRules = missingRules;
+        if (missingRules.Length > 0)
             return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
         // The first line that fits a client decides.
-        if (!here.Intersect(there, StringComparer.Ordinal).SequenceEqual(there.Distinct(StringComparer.Ordinal)))
+        if (
+            !localRules
+                .Intersect(primaryRules, StringComparer.Ordinal)
+                .SequenceEqual(primaryRules.Distinct(StringComparer.Ordinal))
+        )
             return "its pg_hba.conf has the lines of the primary in another order; copy that file from there";
-        if (!here.Distinct().Take(there.Distinct().Count()).SequenceEqual(there.Distinct()))
+        if (!localRules.Distinct().Take(primaryRules.Distinct().Count()).SequenceEqual(primaryRules.Distinct()))
             return "its pg_hba.conf has a further line, which may keep clients out; make it the same on all nodes";
-        var settings = await SettingsAsync(own, cancellationToken);
-        settings.SymmetricExceptWith(await SettingsAsync(other, cancellationToken));
+        var settings = await ReadAlterSystemLinesAsync(localSession, cancellationToken);
+        settings.SymmetricExceptWith(await ReadAlterSystemLinesAsync(primarySession, cancellationToken));
         return settings.Count == 0
             ? null
             : "run the same ALTER SYSTEM on both, for "
@@ -99,21 +114,22 @@ internal sealed class ReplicaComparison(ReplicaContext context)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<string?> WhyClosedAsync(
         Postmaster server,
-        DatabaseSession own,
+        DatabaseSession localSession,
         CancellationToken cancellationToken
     )
     {
-        var distrusted = await OwnTls.WhyRefusedAsync(context, own, cancellationToken);
-        IsTlsRefused = distrusted is not null;
+        var tlsProblem = await OwnTls.WhyRefusedAsync(context, localSession, cancellationToken);
+        IsTlsRefused = tlsProblem is not null;
         if (IsTlsRefused)
-            return distrusted;
+            return tlsProblem;
         if (
-            (await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(context.Clients()) is { } notListening
+            (await ListenAddresses.OfAsync(localSession, cancellationToken))?.WhyNoClients(context.Clients()) is
+            { } notListening
         )
             return notListening;
-        if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused)
+        if (await NeededLibraries.OfSessionsAsync(localSession, cancellationToken) is { } refused)
             return refused;
-        foreach (var row in await own.AskAsync(Locales, cancellationToken))
+        foreach (var row in await localSession.AskAsync(OtherLocalesQuery, cancellationToken))
         {
             try
             {
@@ -138,11 +154,13 @@ internal sealed class ReplicaComparison(ReplicaContext context)
 
     private async Task<string?> WhyNoFunctionsAsync(
         Postmaster server,
-        DatabaseSession own,
+        DatabaseSession localSession,
         CancellationToken cancellationToken
     )
     {
-        foreach (var database in (await own.AskAsync(Databases, cancellationToken)).Select(row => row[0]!))
+        foreach (
+            var database in (await localSession.AskAsync(DatabasesQuery, cancellationToken)).Select(row => row[0]!)
+        )
         {
             try
             {
@@ -159,17 +177,17 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         return null;
     }
 
-    private static async Task<IEnumerable<string>> LinesAsync(
+    private static async Task<IEnumerable<string>> ReadHbaRulesAsync(
         DatabaseSession session,
         CancellationToken cancellationToken
-    ) => (await session.AskAsync(Access, cancellationToken)).Select(row => row[0]!);
+    ) => (await session.AskAsync(HbaRulesQuery, cancellationToken)).Select(row => row[0]!);
 
-    private static async Task<HashSet<string>> SettingsAsync(
+    private static async Task<HashSet<string>> ReadAlterSystemLinesAsync(
         DatabaseSession session,
         CancellationToken cancellationToken
     ) =>
         [
-            .. (await session.OneAsync(Altered, cancellationToken) ?? "")
+            .. (await session.OneAsync(AutoConfQuery, cancellationToken) ?? "")
                 .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
                 .Where(line =>
                     !line.StartsWith('#')

@@ -16,27 +16,27 @@ internal sealed class ReplicaSlots
 
     /// <summary>Ends the connection that holds a slot. PostgreSQL notices a dead host only after a minute, and until
     /// then refuses the next connection.</summary>
-    private const string Free =
+    private const string TerminateHolder =
         "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = $1 and active";
 
-    private const string RemoveLost =
+    private const string DropIfLost =
         "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and "
         + "wal_status = 'lost'";
 
-    private const string Create = """
+    private const string CreateIfMissing = """
         select pg_create_physical_replication_slot($1)
         where not exists (select from pg_replication_slots where slot_name = $1)
         """;
 
-    private const string Unused = $$"""
+    private const string UnusedSlotsQuery = $$"""
         select slot_name from pg_replication_slots
         where slot_name ~ '^{{Prefix}}[0-9a-f]{8}$' and not active and slot_name <> all(string_to_array($1, ','))
         """;
 
-    private const string Remove =
+    private const string DropIfInactive =
         "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and not active";
 
-    private string[] _unused = [];
+    private string[] _previouslyUnused = [];
 
     /// <summary>The name of a replica's slot.</summary>
     /// <returns>Empty: the replica needs none.</returns>
@@ -48,7 +48,7 @@ internal sealed class ReplicaSlots
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
     public static async Task PrepareAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
     {
-        _ = await session.AskAsync(Free, cancellationToken, slot);
+        _ = await session.AskAsync(TerminateHolder, cancellationToken, slot);
         await KeepAsync(session, slot, cancellationToken);
     }
 
@@ -56,7 +56,7 @@ internal sealed class ReplicaSlots
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
     public static async Task KeepAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
     {
-        foreach (var statement in (string[])[RemoveLost, Create])
+        foreach (var statement in (string[])[DropIfLost, CreateIfMissing])
             _ = await session.AskAsync(statement, cancellationToken, slot);
     }
 
@@ -66,11 +66,15 @@ internal sealed class ReplicaSlots
     /// <exception cref="DatabaseException">The server refuses; it may be repeated.</exception>
     public async Task RemoveUnusedAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
     {
-        var rows = await session.AskAsync(Unused, cancellationToken, string.Join(',', list.Copies.Select(Of)));
+        var rows = await session.AskAsync(
+            UnusedSlotsQuery,
+            cancellationToken,
+            string.Join(',', list.Copies.Select(Of))
+        );
         string[] unused = [.. rows.Select(row => row[0]!)];
-        foreach (var slot in unused.Intersect(_unused))
-            _ = await session.AskAsync(Remove, cancellationToken, slot);
-        _unused = unused;
+        foreach (var slot in unused.Intersect(_previouslyUnused))
+            _ = await session.AskAsync(DropIfInactive, cancellationToken, slot);
+        _previouslyUnused = unused;
     }
 
     /// <summary>Removes all of drcm's slots while the server is stopped, as <c>pg_rewind</c> and <c>pg_basebackup</c>
@@ -78,13 +82,14 @@ internal sealed class ReplicaSlots
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void RemoveAll(DatabaseFiles files)
     {
-        var all = new DirectoryInfo(Path.Combine(files.Data, "pg_replslot"));
-        if (!all.Exists)
+        var slotsFolder = new DirectoryInfo(Path.Combine(files.Data, "pg_replslot"));
+        if (!slotsFolder.Exists)
             return;
         files.Owner.Do(() =>
         {
             foreach (
-                var slot in all.GetDirectories($"{Prefix}*")
+                var slot in slotsFolder
+                    .GetDirectories($"{Prefix}*")
                     .Where(s =>
                         s.Name.Length == Prefix.Length + IdChars && s.Name[Prefix.Length..].All(char.IsAsciiHexDigit)
                     )

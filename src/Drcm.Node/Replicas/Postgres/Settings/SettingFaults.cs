@@ -9,13 +9,13 @@ internal static class SettingFaults
 {
     private const string LosesRows = "a takeover loses rows";
 
-    private const string BrokenSettings = """
+    private const string InvalidSettingsQuery = """
         select 'correct ' || coalesce(sourcefile || ':' || sourceline, 'the settings') || ' (' || error
           || '): until then, PostgreSQL ignores all changes'
         from pg_file_settings where error is not null and not exists (select from pg_file_settings where applied)
         """;
 
-    private const string BrokenAccess = $"""
+    private const string InvalidHbaQuery = $"""
         select 'correct ' || coalesce(
             to_jsonb(r) ->> 'file_name' || coalesce(':' || line_number, ''),
             case when current_setting('hba_file') like '%/drcm_hba.conf'
@@ -27,7 +27,7 @@ internal static class SettingFaults
 
     /// <summary>Finds settings that override drcm, endanger the data or prevent replication. Overrides count only on a
     /// server that drcm has started, because that start removes them.</summary>
-    private static readonly string Unfit = $"""
+    private static readonly string UnsafeSettingsQuery = $"""
         select case
           when {OverridingSettings.Condition}
             then 'run ALTER SYSTEM RESET ' || name || ': postgresql.auto.conf:' || sourceline || ' overrides drcm'
@@ -49,17 +49,17 @@ internal static class SettingFaults
 
     /// <summary>Finds a <c>synchronous_commit</c> that does not wait for replicas. drcm's own sessions always wait, so
     /// the value for clients is read from the files.</summary>
-    private const string AsyncCommits = $"""
+    private const string AsyncCommitsQuery = $"""
         select 'set synchronous_commit = on in ' || sourcefile || ':' || sourceline || ', or {LosesRows}'
         from (select * from pg_file_settings where lower(name) = 'synchronous_commit' order by seqno desc limit 1) f
-        where lower(setting) in {DoesNotWait}
+        where lower(setting) in {AsyncValues}
         """;
 
-    private const string DoesNotWait = "('off', 'false', 'no', '0', 'local', 'remote_write')";
+    private const string AsyncValues = "('off', 'false', 'no', '0', 'local', 'remote_write')";
 
     /// <summary>Finds roles and databases whose commits do not wait. Their settings are replicated, so only the primary
     /// reports them.</summary>
-    private const string AsyncRoles = $"""
+    private const string AsyncRolesQuery = $"""
         select '{LosesRows} of '
           || concat_ws(' in ', 'role ' || quote_ident(rolname), 'database ' || quote_ident(datname),
             case when setrole = 0 and setdatabase = 0 then 'all roles' end)
@@ -67,21 +67,21 @@ internal static class SettingFaults
         from pg_db_role_setting left join pg_roles r on r.oid = setrole
           left join pg_database d on d.oid = setdatabase, unnest(setconfig) s
         where starts_with(s, 'synchronous_commit=')
-          and lower(split_part(s, '=', 2)) in {DoesNotWait} and not pg_is_in_recovery() order by 1
+          and lower(split_part(s, '=', 2)) in {AsyncValues} and not pg_is_in_recovery() order by 1
         """;
 
     /// <summary>Finds subscriptions whose commits do not wait. Each has its own <c>synchronous_commit</c>, by default
     /// <c>off</c>, and its publisher does not send a lost commit again.</summary>
-    private const string AsyncSubscriptions = $"""
+    private const string AsyncSubscriptionsQuery = $"""
         select '{LosesRows} of a subscription; in database ' || quote_ident(datname) || ', run ALTER SUBSCRIPTION '
           || quote_ident(subname) || ' SET (synchronous_commit = on)'
         from pg_subscription join pg_database d on d.oid = subdbid
-        where subenabled and lower(subsynccommit) in {DoesNotWait} and not pg_is_in_recovery() order by 1
+        where subenabled and lower(subsynccommit) in {AsyncValues} and not pg_is_in_recovery() order by 1
         """;
 
     /// <summary>Finds <see cref="ServerLimits"/> that were lowered in the files. A replica needs at least the values of
     /// its WAL, and drcm starts each server as a replica.</summary>
-    private static readonly string Lowered = $"""
+    private static readonly string LoweredLimitsQuery = $"""
         select 'set ' || f.name || ' to at least ' || s.setting || ' in ' || f.sourcefile || ':' || f.sourceline
           || ', or lower it on all nodes with drcm postgres restart --all'
         from (select distinct on (name) * from pg_file_settings order by name, seqno desc) f
@@ -91,20 +91,20 @@ internal static class SettingFaults
           and f.sourcefile not like '%/drcm_cluster.conf'
         """;
 
-    private const string Overridden = """
+    private const string AlterSystemOverridesQuery = """
         select distinct 'run ALTER SYSTEM RESET ' || lower(a.name) || ': it overrides cm.cfg'
         from pg_file_settings a join pg_file_settings c on lower(a.name) = c.name and a.setting <> c.setting
         where a.sourcefile like '%/postgresql.auto.conf' and c.sourcefile like '%/drcm_cluster.conf'
         """;
 
-    private const string Port = """
+    private const string ConfiguredPortQuery = """
         select setting, sourcefile || ':' || sourceline from pg_file_settings
         where lower(name) = 'port' order by seqno desc limit 1
         """;
 
     /// <summary>Finds tablespaces inside the data directory. They would be moved away with it when a base backup
     /// replaces it.</summary>
-    private const string Tablespaces = """
+    private const string NestedTablespacesQuery = """
         select 'move the tables in ' || string_agg(place, ', ') || ' to another tablespace, and drop theirs: '
           || 'drcm cannot copy a tablespace inside the data directory'
         from pg_tablespace, pg_tablespace_location(oid) place
@@ -112,6 +112,7 @@ internal static class SettingFaults
         having count(*) > 0
         """;
 
+    /// <summary>Finds invalid or unsafe settings, and those that keep replicas from connecting.</summary>
     /// <param name="address">Where the other nodes reach the server; null: they do not.</param>
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -123,7 +124,7 @@ internal static class SettingFaults
     )
     {
         // A base backup uses two senders.
-        var found = (await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}")).ConvertAll(
+        var problems = (await session.AskAsync(UnsafeSettingsQuery, cancellationToken, $"{nodes + 1}")).ConvertAll(
             row => new ReplicaProblem(
                 ProblemCode.Settings,
                 row[1] == "t" ? ProblemEffects.AsynchronousCommits : ProblemEffects.None,
@@ -131,12 +132,14 @@ internal static class SettingFaults
             )
         );
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } locked)
-            found.Add(new(ProblemCode.Logins, ProblemEffects.RefusesLogins, locked));
-        found.AddRange(await AskAsync(session, [BrokenSettings], ProblemEffects.IgnoresReloads, cancellationToken));
-        found.AddRange(
-            await AskAsync(
+            problems.Add(new(ProblemCode.Logins, ProblemEffects.RefusesLogins, locked));
+        problems.AddRange(
+            await QueryProblemsAsync(session, [InvalidSettingsQuery], ProblemEffects.IgnoresReloads, cancellationToken)
+        );
+        problems.AddRange(
+            await QueryProblemsAsync(
                 session,
-                [BrokenAccess, Lowered, Overridden, Tablespaces],
+                [InvalidHbaQuery, LoweredLimitsQuery, AlterSystemOverridesQuery, NestedTablespacesQuery],
                 ProblemEffects.None,
                 cancellationToken
             )
@@ -145,8 +148,8 @@ internal static class SettingFaults
             address is not null
             && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } notListening
         )
-            found.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, notListening));
-        return [.. found];
+            problems.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, notListening));
+        return [.. problems];
     }
 
     /// <summary>Finds a changed port in the files. Replicas connect to the port that the daemon has found at its
@@ -159,7 +162,8 @@ internal static class SettingFaults
         int port,
         CancellationToken cancellationToken
     ) =>
-        await session.AskAsync(Port, cancellationToken) is [[var wanted, var place]] && wanted != $"{port}"
+        await session.AskAsync(ConfiguredPortQuery, cancellationToken) is [[var wanted, var place]]
+        && wanted != $"{port}"
             ? $"{place} changes the port, which a move would leave without replicas; run drcm resource stop "
                 + $"postgres:{database}, restart drcm on each node, then drcm resource start"
             : null;
@@ -171,26 +175,26 @@ internal static class SettingFaults
         DatabaseSession session,
         CancellationToken cancellationToken
     ) =>
-        AskAsync(
+        QueryProblemsAsync(
             session,
-            [AsyncCommits, AsyncRoles, AsyncSubscriptions],
+            [AsyncCommitsQuery, AsyncRolesQuery, AsyncSubscriptionsQuery],
             ProblemEffects.AsynchronousCommits,
             cancellationToken
         );
 
-    private static async Task<List<ReplicaProblem>> AskAsync(
+    private static async Task<List<ReplicaProblem>> QueryProblemsAsync(
         DatabaseSession session,
         string[] queries,
         ProblemEffects effect,
         CancellationToken cancellationToken
     )
     {
-        List<ReplicaProblem> found = [];
+        List<ReplicaProblem> problems = [];
         foreach (var query in queries)
         {
             var texts = (await session.AskAsync(query, cancellationToken)).Select(row => row[0]).OfType<string>();
-            found.AddRange(texts.Select(text => new ReplicaProblem(ProblemCode.Settings, effect, text)));
+            problems.AddRange(texts.Select(text => new ReplicaProblem(ProblemCode.Settings, effect, text)));
         }
-        return found;
+        return problems;
     }
 }

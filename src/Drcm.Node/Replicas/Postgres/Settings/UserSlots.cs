@@ -11,13 +11,13 @@ internal sealed class UserSlots(ReplicaContext context)
     /// <summary>The most slots that <see cref="Left"/> names, because it is sent in each keep-alive.</summary>
     private const int NamedMax = 4;
 
-    private const string Create = """
+    private const string CreateIfMissing = """
         select pg_create_physical_replication_slot($1, true)
         where not exists (select from pg_replication_slots where slot_name = $1)
         """;
 
     /// <summary>Lists the user slots. It reads some columns through JSON, because older versions lack them.</summary>
-    private const string All = """
+    private const string SlotsQuery = """
         select slot_name, slot_type = 'physical', coalesce(restart_lsn::text, ''), j ->> 'failover', j ->> 'synced',
           not temporary and wal_status is distinct from 'lost' and j ->> 'invalidation_reason' is null
         from pg_replication_slots s, to_jsonb(s) j
@@ -33,7 +33,7 @@ internal sealed class UserSlots(ReplicaContext context)
     /// <summary>Time between polls of the primary's slots. Each poll opens a session there.</summary>
     private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(5);
 
-    private long? _followedAt;
+    private long? _polledPrimaryAt;
 
     /// <summary>On a primary: the slots that a takeover would lose; see
     /// <see cref="ReplicaReport.UserSlots"/>.</summary>
@@ -50,24 +50,24 @@ internal sealed class UserSlots(ReplicaContext context)
     /// replicas.</summary>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task ServeAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken) =>
-        KeepAsync(
+        MaintainAsync(
             session,
             async wanted =>
             {
-                (Lacking, _followedAt) = (null, null);
-                string[] held = wanted.Logical
+                (Lacking, _polledPrimaryAt) = (null, null);
+                string[] syncReplicaSlots = wanted.Logical
                     ? [.. list.Copies.Where(ReplicaName.HasSlot).Select(ReplicaSlots.Of)]
                     : [];
                 // Some versions refuse the name of a slot that does not exist.
-                foreach (var slot in held)
+                foreach (var slot in syncReplicaSlots)
                     await ReplicaSlots.KeepAsync(session, slot, cancellationToken);
-                if (StoreSynchronizedSlots(held))
+                if (StoreSynchronizedSlots(syncReplicaSlots))
                     await DatabaseSettings.ReloadAsync(session, cancellationToken);
-                var all = await AllAsync(session, cancellationToken);
-                string[] left = [.. all.Where(slot => !slot.IsIn(wanted)).Select(slot => slot.Name)];
+                var all = await ReadSlotsAsync(session, cancellationToken);
+                string[] unprotected = [.. all.Where(slot => !slot.IsWanted(wanted)).Select(slot => slot.Name)];
                 Left =
-                    string.Join(", ", left.Take(NamedMax))
-                    + (left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "");
+                    string.Join(", ", unprotected.Take(NamedMax))
+                    + (unprotected.Length > NamedMax ? $" and {unprotected.Length - NamedMax} more" : "");
             },
             cancellationToken
         );
@@ -76,27 +76,30 @@ internal sealed class UserSlots(ReplicaContext context)
     /// lacks.</summary>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task FollowAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken) =>
-        KeepAsync(
+        MaintainAsync(
             session,
             async wanted =>
             {
                 _ = StoreSynchronizedSlots([]);
                 if (!wanted.IsAny)
                     Lacking = null;
-                if (!wanted.IsAny || (_followedAt is { } at && context.Time.GetElapsedTime(at) < FollowInterval))
+                if (!wanted.IsAny || (_polledPrimaryAt is { } at && context.Time.GetElapsedTime(at) < FollowInterval))
                     return;
-                _followedAt = context.Time.GetTimestamp();
-                if (await OfPrimaryAsync(primary, cancellationToken) is not { } all)
+                _polledPrimaryAt = context.Time.GetTimestamp();
+                if (await ReadPrimarySlotsAsync(primary, cancellationToken) is not { } all)
                     return;
-                var own = (await AllAsync(session, cancellationToken)).ToDictionary(
+                var local = (await ReadSlotsAsync(session, cancellationToken)).ToDictionary(
                     s => s.Name,
                     StringComparer.Ordinal
                 );
-                Slot[] kept = [.. all.Where(slot => slot.IsIn(wanted) && slot.IsUsable)];
-                Slot? OwnOf(Slot slot) => own.GetValueOrDefault(slot.Name);
-                foreach (var slot in kept)
-                    await FollowAsync(slot, OwnOf(slot), session, cancellationToken);
-                string[] lacking = [.. kept.Where(slot => !slot.IsCopiedBy(OwnOf(slot))).Select(slot => slot.Name)];
+                Slot[] slotsToCopy = [.. all.Where(slot => slot.IsWanted(wanted) && slot.IsUsable)];
+                Slot? LocalCopyOf(Slot slot) => local.GetValueOrDefault(slot.Name);
+                foreach (var slot in slotsToCopy)
+                    await FollowSlotAsync(slot, LocalCopyOf(slot), session, cancellationToken);
+                string[] lacking =
+                [
+                    .. slotsToCopy.Where(slot => !slot.IsCopiedBy(LocalCopyOf(slot))).Select(slot => slot.Name),
+                ];
                 Lacking =
                     lacking.Length == 0
                         ? null
@@ -107,9 +110,9 @@ internal sealed class UserSlots(ReplicaContext context)
             cancellationToken
         );
 
-    private static async Task<Slot[]> AllAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    private static async Task<Slot[]> ReadSlotsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         [
-            .. (await session.AskAsync(All, cancellationToken)).Select(r => new Slot(
+            .. (await session.AskAsync(SlotsQuery, cancellationToken)).Select(r => new Slot(
                 r[0]!,
                 r[1] == "t",
                 r[2]!,
@@ -119,11 +122,16 @@ internal sealed class UserSlots(ReplicaContext context)
             )),
         ];
 
-    private async Task FollowAsync(Slot slot, Slot? own, DatabaseSession session, CancellationToken cancellationToken)
+    private async Task FollowSlotAsync(
+        Slot slot,
+        Slot? local,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
         if (slot is { IsPhysical: true, Restart.Length: > 0 })
             _ = await session.AskAsync(Advance, cancellationToken, slot.Name, slot.Restart);
-        if (slot.IsPhysical || own is not { FailsOver: true, IsSynced: false })
+        if (slot.IsPhysical || local is not { FailsOver: true, IsSynced: false })
             return;
         // This slot is left from when this node was the primary. PostgreSQL synchronises no slot at all while a local
         // one has the name of one on the primary.
@@ -132,14 +140,14 @@ internal sealed class UserSlots(ReplicaContext context)
     }
 
     /// <returns>The primary's slots; null: it does not answer now.</returns>
-    private async Task<Slot[]?> OfPrimaryAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    private async Task<Slot[]?> ReadPrimarySlotsAsync(PrimaryAddress primary, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(context.LostAfter, context.Time);
         using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
             await using var session = await DatabaseSession.OpenAsync(primary, context.Files.Owner, timeLimit.Token);
-            return await AllAsync(session, timeLimit.Token);
+            return await ReadSlotsAsync(session, timeLimit.Token);
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
@@ -159,7 +167,9 @@ internal sealed class UserSlots(ReplicaContext context)
         return true;
     }
 
-    private async Task KeepAsync(
+    /// <summary>Runs the work of the current role, creates missing physical slots, and updates
+    /// <see cref="Problem"/>.</summary>
+    private async Task MaintainAsync(
         DatabaseSession session,
         Func<WantedSlots, Task> work,
         CancellationToken cancellationToken
@@ -170,7 +180,7 @@ internal sealed class UserSlots(ReplicaContext context)
         {
             await work(wanted);
             foreach (var name in wanted.Physical)
-                _ = await session.AskAsync(Create, cancellationToken, name);
+                _ = await session.AskAsync(CreateIfMissing, cancellationToken, name);
             Problem =
                 wanted.IsTooOld
                     ? $"remove logical_slots from cm.cfg: it needs PostgreSQL {WantedSlots.FirstWithLogical}"
@@ -194,7 +204,7 @@ internal sealed class UserSlots(ReplicaContext context)
         bool IsUsable
     )
     {
-        public bool IsIn(WantedSlots wanted) =>
+        public bool IsWanted(WantedSlots wanted) =>
             IsPhysical ? wanted.Physical.Contains(Name) : wanted.Logical && FailsOver;
 
         public bool IsCopiedBy(Slot? other) => other is { IsUsable: true } && (IsPhysical || other.IsSynced);

@@ -21,44 +21,47 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         from pg_database where datname = 'template0'
         """;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan InitdbTimeout = TimeSpan.FromMinutes(5);
 
     private readonly DatabaseFiles _former = context.Files;
 
+    /// <summary>Runs <c>initdb</c> with the options of the running cluster, and copies the configuration.</summary>
     /// <returns>Its files, with drcm's settings; and the role that has created both clusters.</returns>
     /// <exception cref="DatabaseException">It cannot be made, or would not start.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task<(DatabaseFiles Files, string Role)> MakeAsync(CancellationToken cancellationToken)
     {
         await using var local = new LocalSession(_former);
-        var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(InitOptionsQuery, cancellationToken))[0];
-        Make(places.Data, _former.Data);
+        var row = (await (await local.GetAsync(cancellationToken)).AskAsync(InitOptionsQuery, cancellationToken))[0];
+        var (superuser, encoding, collation, ctype) = (row[0]!, row[1]!, row[2], row[3]);
+        var (segmentMegabytes, hasChecksums) = (row[4], row[5] == "on");
+        CreateFolderLike(places.Data, _former.Data);
         _ = folders.Make(places.Work);
-        string[] words =
+        string[] arguments =
         [
             "-D",
             places.Data,
             "-A",
             "peer",
             "-U",
-            facts[0]!,
+            superuser,
             "-E",
-            facts[1]!,
+            encoding,
             "--locale=C",
-            $"--lc-collate={facts[2]}",
-            $"--lc-ctype={facts[3]}",
-            $"--wal-segsize={facts[4]}",
-            .. facts[5] == "on" ? ["-k"]
+            $"--lc-collate={collation}",
+            $"--lc-ctype={ctype}",
+            $"--wal-segsize={segmentMegabytes}",
+            .. hasChecksums ? ["-k"]
             : places.Version < FirstWithChecksums ? []
             : (string[])["--no-data-checksums"],
             .. File.GetUnixFileMode(_former.Data).HasFlag(UnixFileMode.GroupRead) ? ["-g"] : (string[])[],
         ];
         var programs = new DatabasePrograms(_former with { Programs = DatabaseSearch.ProgramsOf(places.Version) });
-        _ = await programs.RunAsync("initdb", words, Timeout, cancellationToken);
+        _ = await programs.RunAsync("initdb", arguments, InitdbTimeout, cancellationToken);
         if (places.IsOfDebian)
-            Make(places.Settings, places.FormerSettings);
+            CreateFolderLike(places.Settings, places.FormerSettings);
         _former.Owner.Do(CopyConfiguration);
-        return (await CheckedAsync(cancellationToken), facts[0]!);
+        return (await FindAndVerifyAsync(cancellationToken), superuser);
     }
 
     /// <summary>Entries of the data directory that the new cluster does not get, such as many logs.</summary>
@@ -72,7 +75,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
     public static void WriteSettings(ReplicaContext context, DatabaseFiles files) =>
         new DatabaseSettings(files, context.Nodes, context.Settings, context.Tls).Write("", SyncList.Closed);
 
-    private void Make(string folder, string model)
+    private void CreateFolderLike(string folder, string model)
     {
         MakeWithParents(Path.GetDirectoryName(folder)!);
         _ = folders.Make(folder);
@@ -97,14 +100,14 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         // Debian has these elsewhere.
         foreach (var name in (string[])["postgresql.conf", "pg_hba.conf", "pg_ident.conf"])
             File.Delete(Path.Combine(places.Data, name));
-        Copy(entries.All.Where(entries.IsSmall), places.Data);
+        CopyAndAdapt(entries.All.Where(entries.IsSmall), places.Data);
         if (!places.IsOfDebian)
             return;
-        Copy(new DirectoryInfo(places.FormerSettings).GetFileSystemInfos(), places.Settings);
-        Rewrite(Path.Combine(places.Settings, "start.conf"), "manual\n");
+        CopyAndAdapt(new DirectoryInfo(places.FormerSettings).GetFileSystemInfos(), places.Settings);
+        RewriteKeepingMode(Path.Combine(places.Settings, "start.conf"), "manual\n");
     }
 
-    private void Copy(IEnumerable<FileSystemInfo> entries, string folder)
+    private void CopyAndAdapt(IEnumerable<FileSystemInfo> entries, string folder)
     {
         foreach (var entry in entries)
         {
@@ -114,13 +117,13 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             RestrictKeys(entry, path);
         }
         // Do not rewrite files through symbolic links: their targets are the administrator's originals.
-        var own = new EnumerationOptions
+        var withoutLinks = new EnumerationOptions
         {
             RecurseSubdirectories = true,
             AttributesToSkip = FileAttributes.ReparsePoint,
         };
-        foreach (var path in Directory.GetFiles(folder, "*.conf", own))
-            Rewrite(path, places.Adapted(File.ReadAllText(path, Encoding.Latin1)));
+        foreach (var path in Directory.GetFiles(folder, "*.conf", withoutLinks))
+            RewriteKeepingMode(path, places.Adapted(File.ReadAllText(path, Encoding.Latin1)));
     }
 
     /// <summary>Removes the group's access from copied private files that had another owner. PostgreSQL accepts a key
@@ -142,7 +145,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             File.SetUnixFileMode(copy, original.UnixFileMode & ~ofGroup);
     }
 
-    private static void Rewrite(string path, string text)
+    private static void RewriteKeepingMode(string path, string text)
     {
         var mode =
             File.GetUnixFileMode(File.Exists(path) ? path : Path.GetDirectoryName(path)!)
@@ -152,7 +155,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
 
     /// <summary>Finds the new cluster as the node will when cm.cfg names it. Checks that the new version accepts the
     /// settings, and that they lead to the new data.</summary>
-    private async Task<DatabaseFiles> CheckedAsync(CancellationToken cancellationToken)
+    private async Task<DatabaseFiles> FindAndVerifyAsync(CancellationToken cancellationToken)
     {
         var files = await new DatabaseSearch().FindAsync(places.Cluster, cancellationToken);
         var data = files.Data;

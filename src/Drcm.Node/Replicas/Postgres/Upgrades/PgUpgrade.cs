@@ -9,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <summary>Runs <c>pg_upgrade --link</c>. Its servers have no TCP port, and only the owner of the data reaches their
 /// sockets. So they need no promotion in the replicated log, unlike other primaries (rule 1).</summary>
 /// <param name="role">The role that has created both clusters.</param>
-internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string work, string role)
+internal sealed class PgUpgrade(DatabaseFiles oldCluster, DatabaseFiles newCluster, string workFolder, string role)
 {
     private const string Program = "pg_upgrade";
 
@@ -34,97 +34,108 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The statements that bring extensions up to date, after <see cref="RunAsync"/>.</summary>
-    public string[] ExtensionUpdates => LinesOf(former.Owner.TextOf(Path.Combine(work, "update_extensions.sql")));
+    public string[] ExtensionUpdates =>
+        LinesOf(oldCluster.Owner.TextOf(Path.Combine(workFolder, "update_extensions.sql")));
 
     /// <summary>Runs <c>pg_upgrade --check</c>. The former server still runs, so the new one gets little
     /// memory.</summary>
     /// <exception cref="DatabaseException">The upgrade would fail.</exception>
     public Task CheckAsync(CancellationToken cancellationToken) =>
-        RunAsync(["--check", "-p", $"{former.Port}"], "-c shared_buffers=32MB -c huge_pages=off", cancellationToken);
+        RunAsync(
+            ["--check", "-p", $"{oldCluster.Port}"],
+            "-c shared_buffers=32MB -c huge_pages=off",
+            cancellationToken
+        );
 
     /// <exception cref="DatabaseException">It has failed. Its servers may still run.</exception>
     public Task RunAsync(CancellationToken cancellationToken) => RunAsync(["-p", $"{Port}"], "", cancellationToken);
 
     /// <summary>Ends the program, which may have outlived a daemon, and then the server on the new data.</summary>
-    public static async Task EndAsync(DatabaseFiles next, string work)
+    public static async Task EndAsync(DatabaseFiles newCluster, string workFolder)
     {
         // pg_upgrade and its child processes have this working directory, except for the servers.
-        while (ProcessStat.All().Where(p => p.IsAlive && IsUpgradeProcess(p.Id, work)).ToArray() is [_, ..] left)
+        while (
+            ProcessStat.All().Where(p => p.IsAlive && IsUpgradeProcess(p.Id, workFolder)).ToArray() is [_, ..] remaining
+        )
         {
-            foreach (var process in left)
+            foreach (var process in remaining)
                 _ = Posix.Kill(process.Id, Posix.SigKill);
-            await Task.Delay(PollInterval, next.Time);
+            await Task.Delay(PollInterval, newCluster.Time);
         }
-        await new DatabaseServer(next).StopAtOnceAsync();
+        await new DatabaseServer(newCluster).StopAtOnceAsync();
     }
 
     /// <summary>Whether a process belongs to this upgrade. Its name is checked first, because the working directory of
     /// another program may be on a file server that hangs.</summary>
-    private static bool IsUpgradeProcess(int id, string work) =>
+    private static bool IsUpgradeProcess(int id, string workFolder) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "")
             is Program
                 or "sh"
                 or "pg_ctl"
                 or "pg_resetwal"
                 or "postgres"
-        && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(work)) == true;
+        && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(workFolder)) == true;
 
     private static string[] LinesOf(string text) =>
         [.. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
-    private async Task RunAsync(string[] options, string ofNext, CancellationToken cancellationToken)
+    private async Task RunAsync(string[] options, string newServerOptions, CancellationToken cancellationToken)
     {
-        var (output, port) = (new StringBuilder(), former.Port == Port ? Port + 1 : Port);
-        string[] words =
+        var (output, port) = (new StringBuilder(), oldCluster.Port == Port ? Port + 1 : Port);
+        // pg_upgrade writes its scripts to the working directory, which env -C sets.
+        string[] arguments =
         [
             "-C",
-            work,
-            Path.Combine(next.Programs, Program),
+            workFolder,
+            Path.Combine(newCluster.Programs, Program),
             "--link",
             "-U",
             role,
             "-s",
-            work,
+            workFolder,
             "-P",
             $"{port}",
             "-b",
-            former.Programs,
+            oldCluster.Programs,
             "-d",
-            former.Data,
+            oldCluster.Data,
             "-o",
-            $"{OptionsOf(former, "former")} {KeepsWal}",
+            $"{ConfigureServer(oldCluster, "former")} {KeepsWal}",
             "-B",
-            next.Programs,
+            newCluster.Programs,
             "-D",
-            next.Data,
+            newCluster.Data,
             "-O",
-            $"{OptionsOf(next, "next")} -c archive_mode=off {ofNext}",
+            $"{ConfigureServer(newCluster, "next")} -c archive_mode=off {newServerOptions}",
             "-j",
             $"{Math.Min(Environment.ProcessorCount, 4)}",
             .. options,
         ];
         try
         {
-            _ = await new DatabasePrograms(next).RunAsync(
+            _ = await new DatabasePrograms(newCluster).RunAsync(
                 "/usr/bin/env",
-                words,
+                arguments,
                 Timeout,
                 cancellationToken,
                 text => output.Append(text),
-                ofOwner: new ServerEnvironment(next).Variables
+                ofOwner: new ServerEnvironment(newCluster).Variables
             );
         }
         catch (DatabaseException e)
         {
-            throw new DatabaseException($"{Program} has failed: {Reason(output.ToString()) ?? e.Message}", e);
+            throw new DatabaseException($"{Program} has failed: {FailureReason(output.ToString()) ?? e.Message}", e);
         }
     }
 
     /// <summary>Writes the configuration of a temporary server, and returns its options. With another
     /// <c>config_file</c>, the node does not take the server for its own.</summary>
-    private string OptionsOf(DatabaseFiles files, string name)
+    private string ConfigureServer(DatabaseFiles files, string name)
     {
-        var (settings, access) = (Path.Combine(work, $"{name}.conf"), Path.Combine(work, $"{name}_hba.conf"));
+        var (settings, access) = (
+            Path.Combine(workFolder, $"{name}.conf"),
+            Path.Combine(workFolder, $"{name}_hba.conf")
+        );
         files.Owner.Store(settings, $"include '{files.OwnSettings}'\n");
         // The server refuses to start if it does not understand the administrator's lines.
         files.Owner.Store(access, $"local all all trust\n{files.Owner.TextOf(files.OwnAccess)}");
@@ -133,7 +144,7 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
 
     /// <summary>The cause of a failure: the output after the last successful step, and lines from the files that it
     /// names. Those files are deleted with the new cluster.</summary>
-    private string? Reason(string output)
+    private string? FailureReason(string output)
     {
         var lines = LinesOf(output)
             .Reverse()
@@ -141,9 +152,9 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
             .Reverse()
             .Where(line => line != "Failure, exiting" && !line.StartsWith("---", StringComparison.Ordinal));
         var message = string.Join(' ', string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        var named = message.Split(' ', '"').Where(word => Path.GetExtension(word) is ".txt" or ".log").Distinct();
-        var details = named.SelectMany(file =>
-            LinesOf(next.Owner.TextOf(Path.Combine(work, file)))
+        var namedFiles = message.Split(' ', '"').Where(word => Path.GetExtension(word) is ".txt" or ".log").Distinct();
+        var details = namedFiles.SelectMany(file =>
+            LinesOf(newCluster.Owner.TextOf(Path.Combine(workFolder, file)))
                 .Where(line => Path.GetExtension(file) == ".txt" || IsError(line))
                 .TakeLast(LinesMax)
         );

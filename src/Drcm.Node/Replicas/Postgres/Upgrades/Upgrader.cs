@@ -29,7 +29,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The most statements for updating extensions that are shown.</summary>
-    private const int UpdatesMax = 40;
+    private const int ExtensionUpdatesMax = 40;
 
     private readonly DatabaseFiles _files = context.Files;
     private readonly UpgradeStateFile _stateFile = new(context.StateFile);
@@ -42,9 +42,11 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
 
     private OwnFolders Folders => _stateFile.FoldersOf(_files.Owner);
 
+    /// <summary>Checks whether this node can be upgraded.</summary>
     public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
         WithNewClusterLockAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_disposal.Token));
 
+    /// <summary>Creates the empty cluster and runs <c>pg_upgrade --check</c>, while the database serves.</summary>
     public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) =>
         WithNewClusterLockAsync(async () =>
         {
@@ -58,26 +60,29 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                 await DistributionUnit.MaskAsync(context, unitToMask, _disposal.Token);
             var cluster = new NewCluster(context, places, Folders);
             var (files, role) = await cluster.MakeAsync(_disposal.Token);
-            var program = new PgUpgrade(_files, files, places.Work, role);
-            await program.CheckAsync(_disposal.Token);
+            var pgUpgrade = new PgUpgrade(_files, files, places.Work, role);
+            await pgUpgrade.CheckAsync(_disposal.Token);
             // Without drcm's settings, the empty cluster cannot be mistaken for this node's data of the database.
             DatabaseSettings.Remove(files);
-            _prepared = new Prepared(goal, files, program);
-            var left = cluster.LeftOut().Select(name => $"{name} in {_files.Data} is not copied to the new version.");
-            return facts with { Warnings = [.. facts.Warnings, .. left] };
+            _prepared = new Prepared(goal, files, pgUpgrade);
+            var notCopied = cluster
+                .LeftOut()
+                .Select(name => $"{name} in {_files.Data} is not copied to the new version.");
+            return facts with { Warnings = [.. facts.Warnings, .. notCopied] };
         });
 
+    /// <summary>Waits for the primary to stop, verifies that its data are current, and upgrades them.</summary>
     public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) =>
         WithNewClusterLockAsync(async () =>
         {
             if (_prepared is not { } prepared || prepared.Goal != goal || _stateFile.Note is not { Copy: "" } note)
                 throw new DatabaseException("its daemon has restarted since the checks");
             _prepared = null;
-            var running = _cancelUpgrade = CancellationTokenSource.CreateLinkedTokenSource(_disposal.Token);
+            var cancellation = _cancelUpgrade = CancellationTokenSource.CreateLinkedTokenSource(_disposal.Token);
             var began = context.Time.GetTimestamp();
             while (stoppedAfter() is null && context.Time.GetElapsedTime(began) < StopTimeout)
-                await Task.Delay(PollInterval, context.Time, running.Token);
-            await dataLock.WaitAsync(running.Token);
+                await Task.Delay(PollInterval, context.Time, cancellation.Token);
+            await dataLock.WaitAsync(cancellation.Token);
             try
             {
                 if (stoppedAfter()?.Value != goal.After || context.StateFile.Stored.UsedPromotion.Value != goal.After)
@@ -87,7 +92,14 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                 // A checkpoint before the stored WAL position means that somebody has restored older data (rule 7).
                 if (ControlFile.Of(_files).Checkpoint < context.StateFile.Stored.DurableWalEnd.Position)
                     throw new DatabaseException("its data are older than those with which it has served");
-                return await UpgradeAsync(prepared, note with { Copy = context.StateFile.NewName() }, running.Token);
+                return await UpgradeAsync(
+                    prepared,
+                    note with
+                    {
+                        Copy = context.StateFile.NewName(),
+                    },
+                    cancellation.Token
+                );
             }
             finally
             {
@@ -159,18 +171,18 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             if (!isDone)
                 await UndoAsync();
         }
-        var updates = prepared.Program.ExtensionUpdates.Take(UpdatesMax).Select(line => $"  {line}").ToArray();
-        string[] tasks = updates.Length == 0 ? [] : ["To update the extensions, run in psql:", .. updates];
-        if (BestEffort.Read(() => new ArchiveQueue(_files).Waiting().Length, 0) is > 0 and var left)
+        var updates = prepared.Program.ExtensionUpdates.Take(ExtensionUpdatesMax).Select(line => $"  {line}").ToArray();
+        string[] operatorTasks = updates.Length == 0 ? [] : ["To update the extensions, run in psql:", .. updates];
+        if (BestEffort.Read(() => new ArchiveQueue(_files).Waiting().Length, 0) is > 0 and var unarchived)
         {
-            tasks =
+            operatorTasks =
             [
-                .. tasks,
-                $"warning: {left} WAL files in {_files.Wal} were not archived, so the former backups "
+                .. operatorTasks,
+                $"warning: {unarchived} WAL files in {_files.Wal} were not archived, so the former backups "
                     + "do not reach up to the upgrade.",
             ];
         }
-        return new UpgradeFacts(note.Cluster, [], tasks, note.Copy, ControlFile.Of(files).Checkpoint);
+        return new UpgradeFacts(note.Cluster, [], operatorTasks, note.Copy, ControlFile.Of(files).Checkpoint);
     }
 
     /// <summary>Undoes an upgrade that the log has not accepted, if there is one. The caller holds the lock on the data
@@ -188,6 +200,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         );
         _files.Owner.Do(() =>
         {
+            // pg_upgrade --link disables the former cluster by renaming its pg_control to pg_control.old.
             if (File.Exists(newControlFile))
                 SiblingFolders.Move(newControlFile, $"{newControlFile}.old");
             if (!File.Exists(formerControlFile))

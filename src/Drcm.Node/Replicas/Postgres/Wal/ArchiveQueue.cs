@@ -16,16 +16,16 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
 
     public WalSegments Segments { get; } = new(files);
 
-    private string Folder => Path.Combine(files.Wal, "archive_status");
+    private string StatusFolder => Path.Combine(files.Wal, "archive_status");
 
     /// <summary>The files that wait.</summary>
-    public WalEnd[] Waiting() => With(Ready);
+    public WalEnd[] Waiting() => FilesWithStatus(Ready);
 
     /// <summary>The first file that the primary on this timeline has not archived.</summary>
     public WalEnd Next(int timeline) =>
         Waiting() is [_, ..] waiting
             ? waiting.Min()
-            : With(Done)
+            : FilesWithStatus(Done)
                 .Where(f => f.Timeline == timeline && f.Position > 0)
                 .Select(f => f with { Position = f.Position + Segments.Bytes })
                 .Append(new WalEnd(timeline, 1))
@@ -40,18 +40,18 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <param name="forks">Where each timeline was left.</param>
     public IEnumerable<WalEnd> From(WalEnd first, ImmutableArray<WalEnd> forks)
     {
-        var (size, begin) = (Segments.Bytes, 0L);
-        foreach (var (timeline, end) in forks)
+        var (segmentBytes, timelineStart) = (Segments.Bytes, 0L);
+        foreach (var (timeline, timelineEnd) in forks)
         {
             if (timeline > 1 && new WalEnd(timeline, 0) >= first)
                 yield return new WalEnd(timeline, 0);
             var position = Math.Max(
-                size,
-                Math.Max(begin, timeline == first.Timeline ? first.Position : 0) / size * size
+                segmentBytes,
+                Math.Max(timelineStart, timeline == first.Timeline ? first.Position : 0) / segmentBytes * segmentBytes
             );
-            for (; timeline >= first.Timeline && position + size <= end; position += size)
+            for (; timeline >= first.Timeline && position + segmentBytes <= timelineEnd; position += segmentBytes)
                 yield return new WalEnd(timeline, position);
-            begin = end;
+            timelineStart = timelineEnd;
         }
     }
 
@@ -60,8 +60,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     {
         foreach (var name in wanted.Where(Present().Contains).Select(Segments.NameOf))
         {
-            if (!Rename(name, Done, Ready))
-                files.Owner.Do(() => File.WriteAllBytes(Path.Combine(Folder, name + Ready), []));
+            if (!TryChangeStatus(name, Done, Ready))
+                files.Owner.Do(() => File.WriteAllBytes(Path.Combine(StatusFolder, name + Ready), []));
         }
     }
 
@@ -74,12 +74,13 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
                 .OfType<WalEnd>(),
         ];
 
-    public bool Waits(string name) => files.Owner.Read(() => File.Exists(Path.Combine(Folder, name + Ready)));
+    public bool Waits(string name) => files.Owner.Read(() => File.Exists(Path.Combine(StatusFolder, name + Ready)));
 
     public bool HasArchived(WalEnd file) =>
-        files.Owner.Read(() => File.Exists(Path.Combine(Folder, Segments.NameOf(file) + Done)));
+        files.Owner.Read(() => File.Exists(Path.Combine(StatusFolder, Segments.NameOf(file) + Done)));
 
-    public void Remove(string name) => _ = Rename(name, Ready, Done);
+    /// <summary>Marks a queued file as done, so that the archiver skips it.</summary>
+    public void Remove(string name) => _ = TryChangeStatus(name, Ready, Done);
 
     /// <summary>Takes the files that the mark shows as archived out of the queue. That includes partial segments and
     /// backup history files, which begin with the name of a segment.</summary>
@@ -88,7 +89,7 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     {
         string[] names =
         [
-            .. Names(Ready)
+            .. NamesWithStatus(Ready)
                 .Where(n => (Segments.FileOf(n) ?? Segments.FileOf(n.Split('.')[0])) is { } file && mark.Covers(file)),
         ];
         foreach (var name in names)
@@ -99,26 +100,31 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. drcm's base backups
     /// for other nodes do not count.</summary>
     public bool HasBackupSince(int timeline) =>
-        Names($".backup{Done}")
+        NamesWithStatus($".backup{Done}")
             .Any(name =>
                 Segments.FileOf(name.Split('.')[0])?.Timeline >= timeline
                 && files.Owner.TextOf(Path.Combine(files.Wal, name)) is { Length: > 0 } text
                 && !text.Contains($"LABEL: {BaseBackup.Label}\n", StringComparison.Ordinal)
             );
 
-    private IEnumerable<string> Names(string ending) =>
+    private IEnumerable<string> NamesWithStatus(string suffix) =>
         files
-            .Owner.Read(() => Directory.GetFiles(Folder, $"*{ending}"))
+            .Owner.Read(() => Directory.GetFiles(StatusFolder, $"*{suffix}"))
             .Select(path => Path.GetFileNameWithoutExtension(path));
 
-    private WalEnd[] With(string ending) => [.. Names(ending).Select(Segments.FileOf).OfType<WalEnd>()];
+    private WalEnd[] FilesWithStatus(string suffix) =>
+        [.. NamesWithStatus(suffix).Select(Segments.FileOf).OfType<WalEnd>()];
 
-    private bool Rename(string name, string from, string to)
+    private bool TryChangeStatus(string name, string from, string to)
     {
         try
         {
             files.Owner.Do(() =>
-                File.Move(Path.Combine(Folder, name + from), Path.Combine(Folder, name + to), overwrite: true)
+                File.Move(
+                    Path.Combine(StatusFolder, name + from),
+                    Path.Combine(StatusFolder, name + to),
+                    overwrite: true
+                )
             );
             return true;
         }

@@ -33,13 +33,13 @@ internal static class SharedWal
     )
     {
         var segments = new WalSegments(files);
-        var last = end with { Position = end.Position - 1 };
-        var (name, filled) = (segments.NameOf(last), (last.Position % segments.Bytes) + 1);
-        var bytes = Math.Min(filled, ComparedBytesMax);
-        if (DigestOf(files, Path.Combine(files.Wal, name), filled - bytes, bytes) is not { } digest)
+        var lastByte = end with { Position = end.Position - 1 };
+        var (segmentName, usedBytes) = (segments.NameOf(lastByte), (lastByte.Position % segments.Bytes) + 1);
+        var bytes = Math.Min(usedBytes, ComparedBytesMax);
+        if (DigestOf(files, Path.Combine(files.Wal, segmentName), usedBytes - bytes, bytes) is not { } digest)
             return null;
-        string[] values = [name[TimelineDigits..], $"{filled - bytes}", $"{bytes}", digest];
-        return await primary.OneAsync(DigestQuery, cancellationToken, values) is { } isSame ? isSame == "t" : null;
+        string[] parameters = [segmentName[TimelineDigits..], $"{usedBytes - bytes}", $"{bytes}", digest];
+        return await primary.OneAsync(DigestQuery, cancellationToken, parameters) is { } isSame ? isSame == "t" : null;
     }
 
     private static string? DigestOf(DatabaseFiles files, string path, long offset, long bytes)
@@ -49,10 +49,10 @@ internal static class SharedWal
             return null;
         file.Position = offset;
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var piece = new byte[64 * 1024];
-        for (var left = bytes; left > 0; left -= piece.Length)
+        var buffer = new byte[64 * 1024];
+        for (var remaining = bytes; remaining > 0; remaining -= buffer.Length)
         {
-            var part = piece.AsSpan(0, (int)Math.Min(left, piece.Length));
+            var part = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
             file.ReadExactly(part);
             digest.AppendData(part);
         }

@@ -16,10 +16,10 @@ internal sealed class WalArchive(ReplicaContext context)
 {
     /// <summary>How many files a primary that is cut off may have archived after its last mark: 1 GB with segments of
     /// the usual size.</summary>
-    private const int UnsureMax = 64;
+    private const int UnreportedFilesMax = 64;
 
     /// <summary>The queue length that is normal in a busy database, and never counts as a backlog.</summary>
-    private const int UsualFiles = 4;
+    private const int NormalQueueLength = 4;
 
     /// <summary>Reads <c>wal_keep_size</c>, and the file that the archive has refused last since the server started,
     /// unless one was archived afterwards. No row: <c>archive_mode</c> is not <c>on</c>, so drcm has nothing to
@@ -109,10 +109,10 @@ internal sealed class WalArchive(ReplicaContext context)
             (Problem, IsBehind) = (null, false);
             return;
         }
-        var reported = await ReportedMarksAsync(cancellationToken);
+        var reportedMarks = await ReportedMarksAsync(cancellationToken);
         if (Mark?.At != promotion.At)
         {
-            var formerMark = ArchiveMark.Newest(order, [Mark, .. reported]);
+            var formerMark = ArchiveMark.Newest(order, [Mark, .. reportedMarks]);
             if (formerMark is not null && formerMark.At != promotion.At)
                 QueueUnarchived(order, formerMark);
             StoreFirstMark(order, formerMark);
@@ -121,7 +121,7 @@ internal sealed class WalArchive(ReplicaContext context)
         // The last mark of the former primary may have come after the promotion.
         if (
             order.History is [.., var previousPromotion, _]
-            && reported.Where(m => m?.At == previousPromotion.At).MaxBy(m => m!.Number) is { } last
+            && reportedMarks.Where(m => m?.At == previousPromotion.At).MaxBy(m => m!.Number) is { } last
         )
         {
             if (_queue.RemoveArchived(last))
@@ -137,14 +137,15 @@ internal sealed class WalArchive(ReplicaContext context)
             && !IsWithin(_promotedAt, MarkTimeout)
         )
         {
-            Store(mark = mark with { GapBefore = timeline }, timeline);
+            StoreProgress(mark = mark with { GapBefore = timeline }, timeline);
             SkipRefused(refusedFile, timeline);
         }
         if (refusedFile is not null && !_queue.Waits(refusedFile))
             refusedFile = null;
         if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore))
             mark = mark with { GapBefore = 0 };
-        Store(mark with { Unsure = refusedFile is null ? UnsureMax : 0 }, timeline);
+        // While the archive refuses a file, PostgreSQL archives no later one, so the mark is exact.
+        StoreProgress(mark with { Unsure = refusedFile is null ? UnreportedFilesMax : 0 }, timeline);
         IsBehind = HasBacklog(walKeepBytes);
         Problem = ProblemOf(Mark!, refusedFile);
     }
@@ -161,7 +162,7 @@ internal sealed class WalArchive(ReplicaContext context)
             return;
         _stoppedAt = context.Time.GetTimestamp();
         _ = BestEffort.Do(() =>
-            Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(context.Files))
+            StoreProgress(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(context.Files))
         );
     }
 
@@ -184,12 +185,12 @@ internal sealed class WalArchive(ReplicaContext context)
     private void StoreFirstMark(ReplicaOrder order, ArchiveMark? formerMark)
     {
         var (promotion, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
-        var firstMark = new ArchiveMark(promotion.At, 0, default) { Unsure = UnsureMax };
+        var firstMark = new ArchiveMark(promotion.At, 0, default) { Unsure = UnreportedFilesMax };
         if (formerMark is null)
         {
             // Without a mark, the archive is known to be complete only if this node has always been the primary.
             var wasAlwaysPrimary = order.Loss is null && order.History.All(p => p.Node == promotion.Node);
-            Store(wasAlwaysPrimary ? firstMark : firstMark with { GapBefore = timeline }, timeline);
+            StoreProgress(wasAlwaysPrimary ? firstMark : firstMark with { GapBefore = timeline }, timeline);
         }
         else if (formerMark.At == promotion.At)
             _markFile.Store(formerMark);
@@ -204,9 +205,9 @@ internal sealed class WalArchive(ReplicaContext context)
                 );
             // A primary in between may have left no mark.
             var doubtful = Unarchived(order, formerMark)
-                .Take(formerMark.At == order.History[^2].At ? formerMark.Unsure : UnsureMax)
+                .Take(formerMark.At == order.History[^2].At ? formerMark.Unsure : UnreportedFilesMax)
                 .LastOrDefault();
-            Store(
+            StoreProgress(
                 firstMark with
                 {
                     Waiting = formerMark.Waiting,
@@ -254,11 +255,15 @@ internal sealed class WalArchive(ReplicaContext context)
         : IsBehind ? DatabaseRemarks.ArchiveBehind
         : null;
 
-    private bool HasBacklog(string keptBytes) =>
+    private bool HasBacklog(string walKeepBytes) =>
         _queue.Waiting().Length
-        > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);
+        > Math.Max(
+            NormalQueueLength,
+            long.Parse(walKeepBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes
+        );
 
-    private void Store(ArchiveMark mark, int timeline)
+    /// <summary>Updates the mark from the queue. If it has changed, stores it with the next sequence number.</summary>
+    private void StoreProgress(ArchiveMark mark, int timeline)
     {
         if (_queue.Next(timeline) is var next && next > mark.Waiting)
             mark = mark with { Waiting = next };

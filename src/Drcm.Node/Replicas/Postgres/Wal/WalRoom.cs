@@ -13,7 +13,7 @@ internal static partial class WalRoom
     internal const long NoInodes = -1;
 
     /// <summary>The free space that WAL needs: the present segment, the next one, and small files.</summary>
-    private const long BytesMin = 48 << 20;
+    private const long WalBytesMin = 48 << 20;
 
     /// <summary>The space that a primary may lack. A promotion copies one segment, which is no reason to replace the
     /// new primary.</summary>
@@ -31,36 +31,42 @@ internal static partial class WalRoom
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
 
     internal static string? WhyFull(DatabaseFiles files, Func<string, long> free) =>
-        Tables(files)
+        TableFolders(files)
             .Prepend(files.Wal)
-            .Concat(Tablespaces(files))
+            .Concat(TablespaceFolders(files))
             .Select(folder => WhyFull(folder, free(folder)))
             .FirstOrDefault(why => why is not null);
 
     /// <summary>Whether a disk is too full for a server in this role. A full tablespace ends a replica. On a primary,
     /// only the writes to it fail.</summary>
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
-        IsTooSmall(Free(files.Wal), Tables(files).Concat(isPrimary ? [] : Tablespaces(files)).Min(Free), isPrimary);
+        IsTooSmall(
+            Free(files.Wal),
+            TableFolders(files).Concat(isPrimary ? [] : TablespaceFolders(files)).Min(Free),
+            isPrimary
+        );
 
     internal static bool IsTooSmall(long forWal, long forTables, bool isPrimary) =>
         isPrimary
-            ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
-            : forWal < BytesMin || forTables < TableBytesMin;
+            ? forWal < WalBytesMin - PromotionBytes || forTables < TableBytesMin / 4
+            : forWal < WalBytesMin || forTables < TableBytesMin;
 
     internal static string? WhyFull(string place, long free) =>
         free switch
         {
-            >= BytesMin => null,
+            >= WalBytesMin => null,
             NoInodes => $"the disk of {place} has no inodes left (df -i); remove files there",
             _ => $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there",
         };
 
     /// <summary>The folders of tables. Some administrators mount a separate disk at <c>base</c>.</summary>
-    private static string[] Tables(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
+    private static string[] TableFolders(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
 
-    private static IEnumerable<string> Tablespaces(DatabaseFiles files) =>
+    private static IEnumerable<string> TablespaceFolders(DatabaseFiles files) =>
         TablespaceLink.In(files.Data).Select(link => link.Location);
 
+    /// <summary>The free bytes on the disk of a folder, or <see cref="NoInodes"/>. A disk that cannot be queried counts
+    /// as unlimited.</summary>
     internal static long Free(string folder)
     {
         // The words of statvfs(3) on a 64-bit host. A file system without a limit has no inodes at all.
@@ -70,7 +76,7 @@ internal static partial class WalRoom
             inodes = 5,
             freeInodes = 7;
         Span<long> disk = stackalloc long[words];
-        if (ReadDisk(folder, disk) != 0)
+        if (StatVfs(folder, disk) != 0)
             return long.MaxValue;
         return disk[inodes] > 0 && disk[freeInodes] is >= 0 and < InodesMin
             ? NoInodes
@@ -78,5 +84,5 @@ internal static partial class WalRoom
     }
 
     [LibraryImport("libc", EntryPoint = "statvfs", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int ReadDisk(string path, Span<long> answer);
+    private static partial int StatVfs(string path, Span<long> answer);
 }
