@@ -113,6 +113,7 @@ check_source() {
 # Where to, and what to run there, is in push_*; push_to empty: nowhere. push_list empty: not to a node.
 push_directory() {
     local directory=${1%/} status=0 errors rsync_options rsync_command remote_options rules aside='' aside_room=''
+    local one_filesystem=''
     local ssh="${SSH:-ssh} -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
@@ -128,6 +129,7 @@ push_directory() {
     [ -z "$aside_room" ] || check_room "$directory" || return 0
     { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} \
         ${push_keeps:+--backup --backup-dir="$push_keeps" --suffix=} \
+        ${one_filesystem:+--remote-option=--one-file-system} \
         ${aside:+--backup --backup-dir="$aside"} "${remote_options[@]}" \
         -- "$directory/" "$BACKUP_USER@$push_to:${push_base:-$directory}/" 2>&1 >&3) || status=$?; } 3>&1
     if [ -n "$aside" ] && has_not_kept "$errors"; then
@@ -171,10 +173,10 @@ ask_cluster() {
         echo "ERROR - the cluster cannot be asked who may push, see above; nothing is replicated" >&2
         return 1
     }
-    side='' active='' may_push='' why_not='' token='' peer_lock='' own_lock='' aside='' aside_room=''
+    side='' active='' may_push='' why_not='' token='' peer_lock='' own_lock='' aside='' aside_room='' one_filesystem=''
     while IFS='=' read -r key value; do
         case $key in
-            side | active | may_push | why_not | token | peer_lock | own_lock | aside | aside_room)
+            side | active | may_push | why_not | token | peer_lock | own_lock | aside | aside_room | one_filesystem)
                 printf -v "$key" '%s' "$value"
                 ;;
         esac

@@ -89,5 +89,7 @@ internal static class ListCommands
         Console.Out.WriteLine($"own_lock={grant.OwnLock}");
         Console.Out.WriteLine($"aside={grant.Aside}");
         Console.Out.WriteLine($"aside_room={grant.AsideRoom?.ToString(CultureInfo.InvariantCulture)}");
+        if (grant.IsOneFilesystem)
+            Console.Out.WriteLine("one_filesystem=yes");
     }
 }

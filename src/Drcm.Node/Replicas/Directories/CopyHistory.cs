@@ -22,6 +22,9 @@ internal sealed class CopyHistory(string spoolDir)
     private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
+    /// <summary>The lists that <see cref="CheckBeforeStart"/> has read since their last push or owner.</summary>
+    private readonly HashSet<CopyName> _checked = [];
+
     /// <summary>The records of the pushes that each directory has had.</summary>
     public CopyRecords Records
     {
@@ -61,8 +64,21 @@ internal sealed class CopyHistory(string spoolDir)
             var after = before.Writing(token);
             if (after == before)
                 return;
-            Records.NoteChanged(name);
+            if (!_checked.Remove(name))
+                Records.NoteChanged(name);
             Store(name, after);
+        }
+    }
+
+    /// <summary>Looks for changed files before the first resource of a list starts. The list gets its token only when
+    /// all of them run, and by then they have written.</summary>
+    public void CheckBeforeStart(CopyName name)
+    {
+        lock (_lock)
+        {
+            if (!_checked.Contains(name))
+                Records.NoteChanged(name);
+            _checked.Add(name);
         }
     }
 
@@ -73,7 +89,10 @@ internal sealed class CopyHistory(string spoolDir)
     public void SetLineage(CopyName name, CopyLineage lineage)
     {
         lock (_lock)
+        {
+            _checked.Remove(name);
             Store(name, lineage);
+        }
     }
 
     private void Store(CopyName name, CopyLineage lineage)

@@ -108,14 +108,14 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
             Directory.EnumerateFileSystemEntries(directory).All(entry => Path.GetFileName(entry) == "lost+found");
     }
 
-    /// <summary>Records which directories of a new owner have changed since it received them. A file that was lost
+    /// <summary>Records which directories of a new owner have changed since their last push. A file that was lost
     /// meanwhile now exists only on other nodes, so the next push must not destroy it.</summary>
     public void NoteChanged(CopyName name)
     {
         var deadline = MonotonicClock.Now + TakeoverWalkTimeout;
         foreach (var (directory, known) in All(name))
         {
-            if (known is not { Stage: CopyStage.Received or CopyStage.Receiving, AtLeast.IsEmpty: false })
+            if (known is not { Stage: not CopyStage.Writing, AtLeast.IsEmpty: false })
                 continue;
             if (!ChangeTimes.IsQuietSince(directory, known.QuietSince, deadline - MonotonicClock.Now))
                 Change(new CopyPlace(name, directory), record => record.Missing());

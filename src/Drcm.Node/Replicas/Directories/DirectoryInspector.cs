@@ -53,6 +53,15 @@ internal static partial class DirectoryInspector
     /// rename.</summary>
     public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;
 
+    /// <summary>The directory's device and the mounts below it. Opens nothing there, so it blocks no unmount.</summary>
+    public static string MountsOf(string directory) =>
+        $"{FileFacts.Of(directory)?.Device} "
+        + $"{string.Join(' ', MountsBelow(directory).Select(m => (m.Point, m.Device)))}";
+
+    /// <summary>Whether all files below the directory are on one device. Each subvolume of btrfs has its own.</summary>
+    public static bool IsOneFilesystem(string directory) =>
+        MountsBelow(directory).Length == 0 && new DriveInfo(directory).DriveFormat != "btrfs";
+
     private static bool IsMountPoint(string directory)
     {
         var real = FileFacts.RealPath(directory);

@@ -45,12 +45,15 @@ internal sealed record PeerQuestion(
 /// <param name="IsJudged">The receiver has decided whether files are set aside. False before feature level 5.</param>
 /// <param name="Aside">Folder that keeps what the push replaces; empty: nothing has to be kept, or was.</param>
 /// <param name="Room">Bytes that fit into that folder; null: the push need not measure what it keeps.</param>
+/// <param name="IsOneFilesystem">No file system is mounted below the directory, so the push must not delete on one that
+/// is mounted later.</param>
 internal sealed record PeerAnswer(
     string WhyNot,
     string Lock,
     bool IsJudged = false,
     string Aside = "",
-    long? Room = null
+    long? Room = null,
+    bool IsOneFilesystem = false
 );
 
 [JsonSourceGenerationOptions(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Spool.Safety;
@@ -28,6 +29,7 @@ internal sealed class PushReceiver
     private readonly IPeerRequests _peers;
     private readonly CopyHistory _history;
     private readonly PushGates _gates;
+    private readonly PushMountWatch _mounts;
     private readonly ReceivedCopies _received;
     private readonly Func<Task<ClusterState>> _readState;
 
@@ -42,9 +44,13 @@ internal sealed class PushReceiver
     )
     {
         (_self, _peers, _history, _gates, _readState) = (self, peers, copies, gates, readState);
+        _mounts = new PushMountWatch(gates);
         _received = new ReceivedCopies(self, copies, safety);
         Call.Serve(peers, AnswerOrRefuseAsync, why => Refusal(why));
     }
+
+    /// <summary>The lists that scripts have pushed to this node since its daemon started.</summary>
+    public ConcurrentDictionary<CopyName, NodePair> Lists { get; } = new();
 
     /// <summary>Sends a request to another node. An unreachable node or an invalid answer yields a refusal, not an
     /// exception.</summary>
@@ -139,6 +145,8 @@ internal sealed class PushReceiver
             !question.IsOverwriting && CopyRule.WhyNot(from, senderLineage, _self, _history.Of(name)) is { } lostChanges
         )
             return Refusal($"{lostChanges}; compare the two copies, then overwrite that one with {name.Overwriting}");
+        if (name.IsList && Lists.Count < Replicator.ListsMax)
+            Lists[name] = new NodePair(new NodeId(question.Primary), new NodeId(question.Backup));
         var place = new CopyPlace(name, question.Directory, question.Rules);
         if (question.IsDone || question.IsDirectoryDone)
             return await Task.Run(() => RecordCompletion(question, place, senderLineage), cancellationToken);
@@ -150,16 +158,19 @@ internal sealed class PushReceiver
         var gate = PushGates.Receiving(name);
         if (!await _gates.CloseAsync(gate, token.Value, cancellationToken))
             return Refusal($"{_self} cannot end an earlier push to it");
+        var mounts = place.Directory.Length > 0 ? PushMountWatch.MountsOf(place) : null;
         var permission = await Task.Run(() => Begin(from, question, place), cancellationToken);
         if (permission.WhyNot.Length > 0)
             return permission;
         // Reading the tree takes time, in which this node may have become the owner.
-        return _history.Of(name).Newest > token
-            ? Refusal($"{_self} has become the owner")
-            : permission with
-            {
-                Lock = _gates.Open(gate, token.Value),
-            };
+        if (_history.Of(name).Newest > token)
+            return Refusal($"{_self} has become the owner");
+        permission = permission with { Lock = _gates.Open(gate, token.Value) };
+        if (mounts is not null && permission.Aside.Length == 0)
+            _mounts.Begin(place, mounts);
+        else if (mounts is not null)
+            _mounts.End(name);
+        return permission;
     }
 
     private PeerAnswer Begin(NodeId from, PeerQuestion question, CopyPlace place)
@@ -175,6 +186,7 @@ internal sealed class PushReceiver
 
     private PeerAnswer RecordCompletion(PeerQuestion question, CopyPlace place, CopyLineage senderLineage)
     {
+        _mounts.End(place.Name);
         var aside = question.IsDirectoryDone ? _received.Complete(place, new LogIndex(question.Token)) : "";
         if (_history.Of(place.Name).Newest.Value > question.Token)
             return Refusal($"{_self} has become the owner");

@@ -44,7 +44,12 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
                 : AsideRule.Judge(record, lineage, facts, offered, at => ChangeTimes.IsQuietSince(place.Directory, at));
         if (record is null)
             TidyAsideFolders(place, token);
-        var answer = new PeerAnswer("", "", IsJudged: true);
+        var answer = new PeerAnswer(
+            "",
+            "",
+            IsJudged: true,
+            IsOneFilesystem: DirectoryInspector.IsOneFilesystem(place.Directory)
+        );
         if (verdict.SetsAside())
         {
             var folder = MakeFolder(AsideFolderOf(place, token), user);

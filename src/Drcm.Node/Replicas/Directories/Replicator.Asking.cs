@@ -19,7 +19,9 @@ internal sealed partial class Replicator
     private const int RefusedCode = 1;
     private const int UsageCode = 2;
 
-    /// <param name="user">User that asks.</param>
+    /// <summary>Operators ask for the status or a run. A <c>sync_*.sh</c> script asks for permission before it pushes
+    /// its own list of directories, and reports the end (Replicator.Lists.cs).</summary>
+    /// <param name="user">The script's user, who also runs its last push before a move.</param>
     public async Task<ImmutableArray<ControlAnswer>> AnswerAsync(
         string command,
         SyncRequest request,

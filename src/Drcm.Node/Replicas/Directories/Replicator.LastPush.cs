@@ -1,6 +1,7 @@
 using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 using Microsoft.Extensions.Logging;
@@ -72,10 +73,7 @@ internal sealed partial class Replicator
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            while (
-                MonotonicClock.Now - began < StopsTimeout
-                && !MovingResources(await _readState(), pair).All(last.Stopped.ContainsKey)
-            )
+            while (MonotonicClock.Now - began < StopsTimeout && AwaitsStops(await _readState(), pair, last))
                 await Task.Delay(StopsPollInterval, TimeProvider.System, ended);
             await Task.WhenAll(
                 _lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended))
@@ -104,6 +102,14 @@ internal sealed partial class Replicator
             BestEffort.Do(() => _history.Records.Stopping(place, token));
         }
     }
+
+    /// <summary>Whether a resource is still to stop before the push. Earlier members of a group cannot: they wait for
+    /// the later ones, whose stops end only with this push.</summary>
+    private static bool AwaitsStops(ClusterState state, NodePair pair, LastPush last) =>
+        MovingResources(state, pair)
+            .Except(last.Stopped.Keys)
+            .Except(last.Stopped.Keys.SelectMany(Topology.Of(state.Definition!).AllBefore))
+            .Any();
 
     private static List<ResourceId> MovingResources(ClusterState state, NodePair pair) =>
         [

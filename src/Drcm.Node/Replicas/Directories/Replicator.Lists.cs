@@ -15,7 +15,7 @@ namespace Drcm.Node.Replicas.Directories;
 internal sealed partial class Replicator
 {
     /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
-    private const int ListsMax = 64;
+    public const int ListsMax = 64;
 
     private readonly ConcurrentDictionary<string, ListUse> _lists = new(StringComparer.Ordinal);
 
@@ -104,7 +104,8 @@ internal sealed partial class Replicator
             permission.Lock,
             ownLock,
             permission.Aside,
-            permission.Room
+            permission.Room,
+            permission.IsOneFilesystem
         );
         return [new ControlAnswer(Grant: grant)];
 

@@ -17,9 +17,15 @@ internal sealed partial class Replicator
     /// <returns>Why the resource may not start; null: it may.</returns>
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        if (!_replicatedResources.Contains(request.Resource.Id))
+        if (_receiver is not { Lists.IsEmpty: false } && !_replicatedResources.Contains(request.Resource.Id))
             return null;
         var state = await _readState();
+        foreach (var (list, pair) in _receiver!.Lists)
+        {
+            var slots = ActiveSide.SlotsOfPair(state, pair.Primary, pair.Backup);
+            if (slots.Exists(slot => slot.Id.Resource == request.Resource.Id && slot.Phase == SlotPhase.Assigned))
+                BestEffort.Do(() => _history.CheckBeforeStart(list));
+        }
         foreach (var row in Rows(state, request))
         {
             var name = new CopyName(row.Name, IsList: false);

@@ -27,7 +27,12 @@ internal sealed class Transfer(
 )
 {
     private readonly TimeSpan _deadline = MonotonicClock.Now + limit;
-    private readonly RsyncTarget _target = new(row.AddressOf(to), permission.Lock, permission.Aside);
+    private readonly RsyncTarget _target = new(
+        row.AddressOf(to),
+        permission.Lock,
+        permission.Aside,
+        permission.IsOneFilesystem
+    );
 
     public async Task<Ending> RunAsync(bool isDryRun)
     {

@@ -15,7 +15,8 @@ public enum FileExtras
 /// <param name="Address">Literal address of the other node.</param>
 /// <param name="Lock">File there that the receiving processes keep locked until the last of them ends.</param>
 /// <param name="Aside">Folder there that keeps what the push deletes or overwrites; empty: nothing is kept.</param>
-public sealed record RsyncTarget(string Address, string Lock, string Aside = "");
+/// <param name="IsOneFilesystem">Nothing is deleted below a mount point there.</param>
+public sealed record RsyncTarget(string Address, string Lock, string Aside = "", bool IsOneFilesystem = false);
 
 /// <summary>Builds the command lines that push a replicated directory to another node: rsync over ssh, without any
 /// prompt. <c>Transfer</c> runs them. <c>row</c> is the directory's line of <c>[CM_REPLICATION]</c> in
@@ -69,6 +70,7 @@ public static class RsyncWords
             .. If(extras.HasFlag(FileExtras.Attributes), "--xattrs"),
             .. If(!row.HasOwnersByName, "--numeric-ids"),
             .. If(row.Mode == ReplicationMode.Mirror, "--delete-delay"),
+            .. If(target.IsOneFilesystem, "--remote-option=--one-file-system"),
             .. If(row.BandwidthKib > 0, $"--bwlimit={Number(row.BandwidthKib)}"),
             .. If(isDryRun, "--dry-run"),
             .. If(target.Aside.Length > 0, "--backup", $"--backup-dir={target.Aside}"),

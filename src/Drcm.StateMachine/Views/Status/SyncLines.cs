@@ -76,6 +76,7 @@ public sealed record SyncLine(
 /// <param name="OwnLock">File that the pushing rsync has to lock, on this node.</param>
 /// <param name="Aside">Folder on the other node that keeps what the push of a directory replaces; empty: none.</param>
 /// <param name="AsideRoom">Bytes that fit into that folder; null: files are only renamed.</param>
+/// <param name="IsOneFilesystem">The push must delete nothing below a mount point of the other node.</param>
 public sealed record SyncGrant(
     string Side,
     string Active,
@@ -85,5 +86,6 @@ public sealed record SyncGrant(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string PeerLock = "",
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string OwnLock = "",
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string Aside = "",
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? AsideRoom = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? AsideRoom = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsOneFilesystem = false
 );

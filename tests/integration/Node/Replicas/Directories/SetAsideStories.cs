@@ -168,8 +168,10 @@ public sealed class SetAsideStories
         Assert.Equal("late=only", await cluster.AsideAsync(2, Www));
     }
 
-    [Fact]
-    public async Task Push_NewOwnerHasLostAFileBeforeItsStart_KeepsTheOtherCopy()
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    public async Task Push_NewOwnerHasLostAFileBeforeItsStart_KeepsTheOtherCopy(int owner, int other)
     {
         await using var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror",
@@ -177,11 +179,35 @@ public sealed class SetAsideStories
             $"mkdir {Www}"
         );
         await cluster.UntilPushedAsync(1);
-        await cluster.OnAsync(1, "drcm resource stop front; drcm node standby node1");
+        await cluster.OnAsync(1, $"drcm resource stop front --wait; drcm node standby node{other}");
 
-        await cluster.OnAsync(2, $"rm {Www}/order; drcm resource start front; {Push}");
+        await cluster.OnAsync(owner, $"rm {Www}/order; drcm resource start front --wait; {Push}");
 
-        Assert.Equal("order=only", await cluster.AsideAsync(1, Www));
+        Assert.Equal("order=only", await cluster.AsideAsync(other, Www));
+    }
+
+    [Fact]
+    public async Task Push_ReceiverMountsADiskAfterItsPermission_IsEnded()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir -p {Www}/disk; echo 1 >{Www}/disk/file",
+            $"mkdir {Www}"
+        );
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(
+            2,
+            $"""
+            cp /usr/bin/rsync /var/real
+            printf '%s\n' '#!/bin/sh' 'mount -t tmpfs late {Www}/disk; echo only >{Www}/disk/file' \
+                'timeout 30 tail -f /dev/null' 'exec /var/real "$@"' >/var/late
+            chmod +x /var/late; mount --bind /var/late /usr/bin/rsync
+            """
+        );
+
+        await cluster.OnAsync(1, $"! {Push}");
+
+        Assert.Equal("only", await cluster.OnAsync(2, $"cat {Www}/disk/file"));
     }
 
     [Fact]
