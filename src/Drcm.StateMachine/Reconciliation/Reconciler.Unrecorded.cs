@@ -33,10 +33,17 @@ public partial class Reconciler
             var isDue = !WaitsToLook || row.Id.Kind == ResourceKind.Filesystem || row.Id.Kind.IsDatabase();
             if (!_hasComeUp && !(isDue && _ownRows.GetValueOrDefault(row.Id)?.IsAnotherThan(row) == false))
                 continue;
+            // On a node that may not run it, a crontab of that name is the host's own.
+            if (row.Id.Kind == ResourceKind.Cron && !IsListedFor(definition, row.Id))
+                continue;
             var local = _resources[row.Id];
             local.ProbeOnce();
             if (local.NeedsProbe)
                 Wake(local);
         }
     }
+
+    private bool IsListedFor(ClusterDefinition definition, ResourceId id) =>
+        Topology.Of(definition) is var topology
+        && topology.SlotsOf(id).Any(slot => topology.Slots[slot].Lists(definition, _self));
 }

@@ -42,6 +42,23 @@ public sealed class OldLogTests
         Assert.Equal(left, node.Running.Count);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void Start_HostHasACrontabOfThatName_ItStaysUnlessTheNodeIsListed(bool isListed, int left)
+    {
+        var node = new PretendedNode(OldCrontab, isRunning: false) { HasLease = false };
+        var definition = node.State.Definition!;
+        if (!isListed)
+            definition = definition with { Nodes = [definition.Nodes[0] with { HomeResources = [] }] };
+        node.State = node.State with { Slots = node.State.Slots.Clear(), Definition = definition };
+        node.Running.Add("/old");
+
+        node.RestartDaemonAndRead(Rows);
+
+        Assert.Equal(left, node.Running.Count);
+    }
+
     private static PretendedNode Host(params string[] things)
     {
         var node = new PretendedNode(Rows, isRunning: false) { HasLease = false };
