@@ -11,7 +11,7 @@ internal static class NodeRole
     private const int SaltBytes = 16;
 
     /// <summary>Returns a row if the role has its password and privileges. <c>pg_rewind</c> needs the functions for
-    /// files, and <see cref="ReplicaComparison"/> needs <c>pg_hba_file_rules</c>.</summary>
+    /// files, and <see cref="ReplicaComparison"/> those for rules and settings.</summary>
     private const string IsRight = """
         select 1 from pg_authid where rolname = 'drcm' and rolpassword = $1 and rolcanlogin and rolreplication
           and coalesce(rolvaliduntil, 'infinity') = 'infinity' and rolconnlimit = -1
@@ -20,6 +20,7 @@ internal static class NodeRole
           and has_function_privilege(oid, 'pg_read_binary_file(text, bigint, bigint, boolean)', 'execute')
           and has_table_privilege(oid, 'pg_hba_file_rules', 'select')
           and has_function_privilege(oid, 'pg_hba_file_rules()', 'execute')
+          and has_function_privilege(oid, 'pg_show_all_file_settings()', 'execute')
         """;
 
     /// <summary>Creates or corrects the role. The commit does not wait for replicas, because they may need the new
@@ -33,7 +34,8 @@ internal static class NodeRole
           grant pg_read_all_stats to drcm;
           grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
             pg_read_binary_file(text),
-            pg_read_binary_file(text, bigint, bigint, boolean), pg_hba_file_rules() to drcm;
+            pg_read_binary_file(text, bigint, bigint, boolean), pg_hba_file_rules(),
+            pg_show_all_file_settings() to drcm;
           grant select on pg_hba_file_rules to drcm;
         end $drcm$
         """;

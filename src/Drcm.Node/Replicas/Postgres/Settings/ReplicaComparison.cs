@@ -24,6 +24,14 @@ internal sealed class ReplicaComparison(ReplicaContext context)
 
     private const string ArchiveModeQuery = "select current_setting('archive_mode')";
 
+    /// <summary>The place that makes the sessions of clients read-only. drcm's own sessions override it.</summary>
+    private const string ReadOnlyQuery = """
+        select sourcefile || ':' || sourceline
+        from (select * from pg_show_all_file_settings() where lower(name) = 'default_transaction_read_only'
+              order by seqno desc limit 1) f
+        where lower(setting) in ('on', 'true', 'yes', '1')
+        """;
+
     /// <summary>Lists one database for each locale, except the locale of this session.</summary>
     private static readonly string OtherLocalesQuery = $"""
         select min(datname::text), datcollate, datctype from pg_database where datallowconn
@@ -75,6 +83,11 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         )
             return $"archive_mode is {mode} there, and {primaryMode} on the primary; "
                 + "give all nodes the same settings for the archive";
+        if (
+            await localSession.OneAsync(ReadOnlyQuery, cancellationToken) is { } place
+            && await primarySession.OneAsync(ReadOnlyQuery, cancellationToken) is null
+        )
+            return $"clients could not write there; remove default_transaction_read_only from {place}";
         var (primaryRules, localRules) = (
             await ReadHbaRulesAsync(primarySession, cancellationToken),
             await ReadHbaRulesAsync(localSession, cancellationToken)

@@ -30,6 +30,10 @@ public sealed class ReplicaComparisonTests
         await replica.AskAsync("alter system set work_mem = '77MB'");
         Assert.Null(await CompareAsync(replica, primary));
 
+        await replica.AskAsync("alter system set default_transaction_read_only = on");
+        Assert.StartsWith("clients could not write", await CompareAsync(replica, primary), StringComparison.Ordinal);
+        await replica.AskAsync("alter system reset default_transaction_read_only");
+
         await AllowAsync(primary, "host replication other 192.0.2.7/32 trust\nhost all batch 192.0.2.0/24 trust");
         Assert.StartsWith("its pg_hba.conf lacks", await CompareAsync(replica, primary), StringComparison.Ordinal);
         Assert.EndsWith($"primary: {Line}", Assert.Single(_notices), StringComparison.Ordinal);
