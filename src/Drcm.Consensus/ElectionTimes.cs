@@ -21,6 +21,9 @@ public sealed record ElectionTimes(
     /// <summary>Used if the configuration has no <c>election_timeout_ms</c>.</summary>
     public static ElectionTimes Default => Within(TimeSpan.FromMilliseconds(1200));
 
+    /// <summary>TCP's user timeout: 400 ms with the default times.</summary>
+    internal TimeSpan Unacknowledged => Lower * 2 / 3;
+
     /// <summary>With a shorter timeout, short pauses of a healthy machine would cause elections.</summary>
     private static readonly TimeSpan LowerMin = TimeSpan.FromMilliseconds(60);
 

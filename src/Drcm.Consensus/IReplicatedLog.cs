@@ -81,6 +81,9 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <summary>On the leader: hands leadership over to the other members, for an orderly shutdown. On other members:
     /// does nothing.</summary>
     ValueTask ResignAsync(CancellationToken cancellationToken);
+
+    /// <summary>Lets all other members become candidates before this one, or ends that. Only a hint.</summary>
+    void StandLast(bool isLast) { }
 }
 
 public enum LogRole

@@ -22,7 +22,7 @@ public static class Nearest
     }
 
     /// <summary>Edit distance; not computed if the lengths alone show that it is too great.</summary>
-    private static int Distance(string a, string b)
+    internal static int Distance(string a, string b)
     {
         if (Math.Abs(a.Length - b.Length) > SlipDistanceMax)
             return int.MaxValue;

@@ -26,6 +26,7 @@ function large(add) {
     add('drcm_slot_owner', { ...slot, node: 'n2' }, (i) => (state(i) === 2 ? 1 : null));
   }
   for (const node of nodes) add('drcm_node_state', { node }, (i) => (node === 'n3' && i === fault ? 0 : 4));
+  for (const node of ['n1', 'n2']) add('drcm_node_site_info', { node, site: 'oslo' }, 1);
   add('drcm_failovers_total', { node: 'n1' }, change(0, 1));
   add('drcm_last_failover_timestamp_seconds', { node: 'n1', cause: 'link' }, change(null, start + fault * scrape));
   add('drcm_last_failover_duration_seconds', { node: 'n1', cause: 'link' }, change(null, 1.65));

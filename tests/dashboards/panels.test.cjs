@@ -58,6 +58,11 @@ const cases = {
     assert.deepEqual(rows(await see('Availability', 'split')), ['99.917%']);
   },
 
+  async 'only a cluster with sites has a column for them'(see) {
+    assert.deepEqual(rows(await see('Nodes', 'large'), ['Node', 'Site']).sort(), ['n1|oslo', 'n2|oslo', 'n3|']);
+    assert.equal((await see('Nodes', 'split')).Site, undefined);
+  },
+
   async 'each cluster has a row, the worst first'(see) {
     assert.deepEqual(rows(await see('Clusters'), ['Cluster', 'Health', 'Nodes down', 'Resources down']),
       ['off|NO ANSWER|unknown|unknown', 'large|CRITICAL|0|1', 'split|DEGRADED|1|0', 'electing|unknown|0|0']);

@@ -46,6 +46,7 @@ const tables = [
   table('Nodes', 'A node that is scraped but has no quorum is cut off from the majority.', [16, 6],
     { field: 'State' }, [
       { name: 'Node', label: 'node' },
+      { name: 'Site', label: 'site', expr: `topk by (node) (1, count by (node, site) (${drcm('node_site_info')}))` },
       { name: 'State', expr: `${q.nodeState()} or ${q.unknownNodes}`, look: look.node },
       { name: 'Resources', expr: `count by (node) (${owners}) or ${q.constant(0, known('node_up'), 'node')}` },
       { name: 'Scraped', expr: ofNode(q.targets), look: look.wanted },

@@ -13,7 +13,7 @@ internal static class ConfirmDownCommand
 
     public static Command Create()
     {
-        var node = NodeCommand.Name();
+        var node = NodeCommand.NameOrSite();
         var reason = new Option<string?>("--reason")
         {
             Description = $"why you are sure, for the log; at most {ControlProtocol.ReasonCharsMax} characters",
@@ -24,11 +24,50 @@ internal static class ConfirmDownCommand
             async (parsed, client, cancellationToken) =>
             {
                 var name = parsed.GetRequiredValue(node);
-                if (!parsed.GetValue(yes))
+                if (Sites.NameIn(name) is not null)
+                    name = await OfSiteAsync(name, parsed.GetValue(yes), client, cancellationToken);
+                else if (!parsed.GetValue(yes))
                     Ask(name, await client.StatusAsync(cancellationToken));
                 return new ConfirmDownRequest(name, parsed.GetValue(reason));
             }
         );
+    }
+
+    /// <returns>The name for the request. A site of one node becomes that node, because the survivor of a pair accepts
+    /// its name without a leader.</returns>
+    /// <exception cref="ControlException">There is no such site, or the user did not confirm.</exception>
+    private static async Task<string> OfSiteAsync(
+        string site,
+        bool isConfirmed,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
+    {
+        var status = await client.StatusAsync(cancellationToken);
+        var nodes = NodeCommand.Named(status, site);
+        if (!isConfirmed)
+        {
+            Confirmation.Ask(
+                "confirm-down",
+                string.Concat(nodes.Select(node => $"{Holdings(node, status)}\n"))
+                    + "Other nodes will start these resources at once. If a host still runs, its resources run twice.",
+                site,
+                "that each of these hosts is switched off",
+                $"give --yes when you have seen that these hosts are off: {Hosts(nodes)}"
+            );
+            if (Hosts(NodeCommand.Named(await client.StatusAsync(cancellationToken), site)) != Hosts(nodes))
+                throw ControlException.Invalid($"{site} has other hosts by now", "run the command again");
+        }
+        return nodes is [var only] ? only.Name : site;
+    }
+
+    private static string Hosts(NodeLine[] nodes) => string.Join(", ", nodes.Select(node => node.Hostname));
+
+    private static string Holdings(NodeLine node, ClusterStatus status)
+    {
+        var held = status.Slots.Where(s => s.Owner == node.Name || s.LeftTo == node.Name).Select(s => s.Slot);
+        var what = string.Join(", ", held.DefaultIfEmpty("nothing according to the log"));
+        return $"{node.Name} (host {node.Hostname}, {node.Address}) owns {what}.";
     }
 
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>

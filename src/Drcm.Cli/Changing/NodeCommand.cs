@@ -1,9 +1,11 @@
 using Drcm.Cli.Changing.Joining;
 using Drcm.Cli.Shell.Acting;
+using Drcm.StateMachine.Commands;
+using Command = System.CommandLine.Command;
 
 namespace Drcm.Cli.Changing;
 
-/// <summary><c>drcm node</c>: commands of an operator for one node.</summary>
+/// <summary><c>drcm node</c>: commands of an operator for one node, or for those of a site.</summary>
 internal static class NodeCommand
 {
     public static Command Create() =>
@@ -20,9 +22,23 @@ internal static class NodeCommand
 
     public static Argument<string> Name() => new("NODE") { Description = "its nodename in cm.cfg" };
 
+    public static Argument<string> NameOrSite() =>
+        new("NODE|SITE") { Description = "a nodename in cm.cfg, or site:NAME for all nodes of that site" };
+
+    /// <summary>The node with this name, or the nodes of <c>site:NAME</c>.</summary>
+    /// <exception cref="ControlException">There is no such node or site.</exception>
+    public static NodeLine[] Named(ClusterStatus status, string word) =>
+        status.Nodes.Where(node => node.IsNamedBy(word)).ToArray() is [_, ..] nodes
+            ? nodes
+            : throw new ControlException(
+                $"there is no {NamedNodes.Described(word)}",
+                NamedNodes.Remedy(word, status.Nodes.Select(n => n.Name), status.Nodes.Select(n => n.Site)),
+                ExitCodes.Usage
+            );
+
     private static Command Standby()
     {
-        var (node, end, gap) = (Name(), new EndOptions(), OperatorAction.AcceptGap());
+        var (node, end, gap) = (NameOrSite(), new EndOptions(), OperatorAction.AcceptGap());
         var command = new Command(
             "standby",
             "move the node's resources to other nodes and start none there until it is activated; it still votes"
@@ -44,7 +60,7 @@ internal static class NodeCommand
 
     private static Command Activate()
     {
-        var node = Name();
+        var node = NameOrSite();
         return new Command("activate", "end a standby, or the wait for failback after repeated deaths") { node }.Moving(
             async (parsed, client, cancellationToken) =>
                 new NodeActivateRequest(await NodenameAsync(client, parsed.GetRequiredValue(node), cancellationToken))

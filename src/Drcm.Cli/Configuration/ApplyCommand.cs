@@ -306,7 +306,7 @@ internal static class ApplyCommand
         foreach (var line in answer.Lines)
             Screen.Say($"  {line}");
         if (answer.Lines.IsEmpty)
-            Screen.Say("  no setting has changed; every node has the new text now");
+            Screen.Say("  no node, resource or timing has changed; every node has the new text now");
         foreach (var use in found)
             Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
         foreach (var line in uses.Advice())

@@ -36,13 +36,26 @@ internal static class CheckCommand
             cluster,
             json,
         };
-        command.SetBody(parsed =>
-            Run(parsed.GetRequiredValue(config), parsed.GetValue(node), parsed.GetValue(cluster), parsed.GetValue(json))
+        command.SetBody(
+            (parsed, cancellationToken) =>
+                RunAsync(
+                    parsed.GetRequiredValue(config),
+                    parsed.GetValue(node),
+                    parsed.GetValue(cluster),
+                    parsed.GetValue(json),
+                    cancellationToken
+                )
         );
         return command;
     }
 
-    private static int Run(string path, string? node, bool asksNodes, bool asJson)
+    private static async Task<int> RunAsync(
+        string path,
+        string? node,
+        bool asksNodes,
+        bool asJson,
+        CancellationToken cancellationToken
+    )
     {
         var text = ConfigFiles.Text(path);
         var file = CmConfigReader.Read(text);
@@ -57,8 +70,12 @@ internal static class CheckCommand
         if (file.Definition is not null && RequestSize.WhyTooLarge(text) is { } why)
             findings = findings.Add(Diagnostic.Warning(default, why, RequestSize.Remedy));
         here ??= file.Definition?.NodeOf(linux.Hostname)?.Id;
+        var distances = new Distances(status: null);
         if (asksNodes && file.Definition is not null)
-            findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
+        {
+            distances = await Distances.AskAsync(file, cancellationToken);
+            findings = findings.AddRange(ClusterCheck.Findings(path, here, findings)).AddRange(distances.Warnings);
+        }
         ImmutableArray<FenceMeans> fencing = file.Definition is { } definition
             ? FenceCheck.Means(definition, here, linux)
             : [];
@@ -68,7 +85,7 @@ internal static class CheckCommand
             Console.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.CheckReport));
         }
         else
-            Print(path, findings, file.Definition, fencing, linux);
+            Print(path, findings, file.Definition, fencing, linux, distances);
         return ExitCodeOf(findings);
     }
 
@@ -82,7 +99,8 @@ internal static class CheckCommand
         ImmutableArray<Diagnostic> findings,
         ClusterDefinition? definition,
         ImmutableArray<FenceMeans> fencing,
-        LinuxHost host
+        LinuxHost host,
+        Distances distances
     )
     {
         foreach (var finding in findings)
@@ -99,12 +117,15 @@ internal static class CheckCommand
             return;
         }
         var summary = ConfigSummary.On(host, definition, fencing.All(f => f.EndsHost));
+        var lacksArbitrator = distances.IgnoresGateways && Arbitrators.AreGateways(definition);
+        if (lacksArbitrator)
+            summary = summary with { Arbitrator = "" };
         var lines = summary.Lines().Concat(fencing.Select(f => ("fencing", f.Words)));
-        if (Losses.Worst(definition, host) is { Length: > 0 } loss)
+        if (!lacksArbitrator && Losses.Worst(definition, host) is { Length: > 0 } loss)
             lines = lines.Append(("worst loss", $"{loss} (drcm simulate --config {path} --each)"));
-        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrators)
+        if (!lacksArbitrator && Arbitrators.Words(definition, host) is { Length: > 0 } arbitrators)
             lines = lines.Append(("arbitrator", arbitrators));
-        foreach (var (label, text) in lines)
+        foreach (var (label, text) in lines.Concat(distances.Lines()))
         {
             // Escape sequences have no width, so they are added after the wrapping.
             var first = $"  {label.PadRight(LabelWidth)}";

@@ -23,13 +23,14 @@ internal static class SimulateCommand
 
     private static readonly Option<string[]> Fail = Of(
         "--fail",
-        "NODE|RESOURCE",
-        "a node loses its power (n1,n2: both at the same moment), or a resource fails for good where it runs"
+        "NODE|SITE|RESOURCE",
+        "a node loses its power (n1,n2 or site:NAME: all at the same moment), "
+            + "or a resource fails for good where it runs"
     );
 
-    private static readonly Option<string[]> Return = Of("--return", "NODE", "a node boots again");
+    private static readonly Option<string[]> Return = Of("--return", "NODE|SITE", "a node or site:NAME boots again");
 
-    private static readonly Option<string[]> Standby = Of("--standby", "NODE", "as drcm node standby");
+    private static readonly Option<string[]> Standby = Of("--standby", "NODE|SITE", "as drcm node standby");
 
     private static readonly Option<string[]> Apply = Of("--apply", "FILE", "as drcm config apply");
 
@@ -45,7 +46,7 @@ internal static class SimulateCommand
             Description = "the cluster whose drcm report or drcm status --state wrote this file",
             HelpName = "FILE",
         };
-        var each = new Option<bool>("--each") { Description = "for every node: what its loss would do" };
+        var each = new Option<bool>("--each") { Description = "for every node and site: what its loss would do" };
         var json = new Option<bool>("--json") { Description = "one JSON object for each step, one per line" };
         var command = new Command("simulate", Explanation) { Fail, Return, Standby, Apply, each, config, state, json };
         return command.Asking(
@@ -63,7 +64,7 @@ internal static class SimulateCommand
                         ExitCodes.Failed
                     );
                 var answers = parsed.GetValue(each)
-                    ? [.. Losses.Of(cluster).Select(l => ($"if {l.Node} is lost", l.Answer))]
+                    ? [.. Losses.Of(cluster).Select(l => ($"if {l.Name} is lost", l.Answer))]
                     : Play(cluster, [.. Asked(parsed, cluster.State)]);
                 if (answers.IsEmpty)
                     throw new ControlException(
@@ -134,12 +135,9 @@ internal static class SimulateCommand
             else if (option == Fail.Name)
                 yield return ($"if {token.Value} fails", Failing(token.Value, now));
             else if (option == Return.Name)
-                yield return ($"if {token.Value} boots again", new WhatIf.NodeBack(Node(token.Value, now)));
+                yield return ($"if {token.Value} boots again", new WhatIf.NodesBack(Nodes(token.Value, now)));
             else if (option == Standby.Name)
-                yield return (
-                    $"if {token.Value} stands by",
-                    new WhatIf.Commanded(new SetStandby(Node(token.Value, now)))
-                );
+                yield return ($"if {token.Value} stands by", StandingBy(token.Value, now));
             else if (option == Apply.Name)
                 yield return (
                     $"if {token.Value} is applied",
@@ -153,14 +151,14 @@ internal static class SimulateCommand
         var names = list.Split(',', StringSplitOptions.TrimEntries);
         if (names.Any(name => name.Length == 0))
             throw new ControlException($"'{list}' has an empty name", "write it as --fail n1,n2", ExitCodes.Usage);
-        ImmutableArray<NodeId> nodes = [.. names.Select(name => Node(name, now))];
+        ImmutableArray<NodeId> nodes = [.. names.SelectMany(name => Nodes(name, now)).Distinct()];
         return ($"if {string.Join(" and ", nodes)} fail at the same moment", new WhatIf.NodesLost(nodes));
     }
 
     private static WhatIf Failing(string name, ClusterState now)
     {
-        if (now.Nodes.ContainsKey(new NodeId(name)))
-            return new WhatIf.NodeLost(new NodeId(name));
+        if (NamedNodes.IsSite(name) || now.Nodes.ContainsKey(new NodeId(name)))
+            return new WhatIf.NodesLost(Nodes(name, now));
         var resources = now.Slots.Keys.Select(s => s.Resource).Distinct().ToArray();
         var named = resources.Where(r => r.ToString() == name || r.Nickname == name).ToArray();
         return named switch
@@ -169,7 +167,8 @@ internal static class SimulateCommand
             [] => throw Unknown(
                 $"node or resource {name}",
                 name,
-                [.. now.Nodes.Keys.Select(n => n.Value), .. resources.Select(r => r.ToString())]
+                [.. now.Nodes.Keys.Select(n => n.Value), .. resources.Select(r => r.ToString())],
+                now
             ),
             _ => throw new ControlException(
                 $"{name} is more than one resource",
@@ -179,13 +178,16 @@ internal static class SimulateCommand
         };
     }
 
-    private static NodeId Node(string name, ClusterState now) =>
-        now.Nodes.ContainsKey(new NodeId(name))
-            ? new NodeId(name)
-            : throw Unknown($"node {name}", name, [.. now.Nodes.Keys.Select(n => n.Value)]);
+    private static WhatIf.Commanded StandingBy(string name, ClusterState now) =>
+        new(new SetStandby(Nodes(name, now) is [var only] ? only : new NodeId(name)));
 
-    private static ControlException Unknown(string what, string name, ImmutableArray<string> known) =>
-        new($"there is no {what}", Nearest.Remedy(name, known), ExitCodes.Usage);
+    private static ImmutableArray<NodeId> Nodes(string name, ClusterState now) =>
+        NamedNodes.Of(now, name) is [_, ..] nodes
+            ? nodes
+            : throw Unknown(NamedNodes.Described(name), name, [.. now.Nodes.Keys.Select(n => n.Value)], now);
+
+    private static ControlException Unknown(string what, string name, ImmutableArray<string> known, ClusterState now) =>
+        new($"there is no {what}", NamedNodes.Remedy(name, known, NamedNodes.SitesOf(now).Names), ExitCodes.Usage);
 
     private static ClusterDefinition Definition(string path)
     {

@@ -157,6 +157,8 @@ public sealed partial class ClusterLog : IReplicatedLog
 
     public ValueTask ResignAsync(CancellationToken cancellationToken) => Current.ResignAsync(cancellationToken);
 
+    public void StandLast(bool isLast) => Current.StandLast(isLast);
+
     /// <inheritdoc/>
     public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
         long afterIndex,

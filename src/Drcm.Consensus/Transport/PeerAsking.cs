@@ -24,6 +24,7 @@ public sealed class PeerAsking : IAsyncDisposable
         Refused = new RefusedPeers();
         var self = $"{Mark}{host}";
         var handshake = new PeerHandshake(self, keys, Refused, counters);
+        handshake.Paths.UserTimeout = connectTimeout;
         _requests = new(self, handshake, localAddress: null, connectTimeout, counters, new RequestDoor());
         _requests.SetPeers(nodes);
     }

@@ -94,7 +94,7 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
         var stream = new PeerStream(socket, keys);
         try
         {
-            SocketSetup.Apply(socket);
+            SocketSetup.Apply(socket, Paths.UserTimeout);
             await stream.ProveAsServerAsync(cancellationToken);
             if (await Preamble.ReadAsync(stream, cancellationToken) is { } preamble && isServed(preamble.Kind))
             {

@@ -19,6 +19,13 @@ public sealed class PeerPaths
     /// <summary>This node's own further addresses, on which it also accepts connections.</summary>
     public ImmutableArray<IPEndPoint> Own { get; init; } = [];
 
+    /// <summary>This node accepts connections on all interfaces, not only on its own addresses.</summary>
+    public bool ListensEverywhere { get; init; }
+
+    /// <summary>How long data may stay unacknowledged before its path counts as dead. It is set before the first
+    /// connection; <see cref="SocketSetup"/> has the lower limit.</summary>
+    internal TimeSpan UserTimeout { get; set; }
+
     /// <summary>Opens the port on a new list of further addresses, and closes it on the former ones.</summary>
     internal Action<ImmutableArray<IPEndPoint>>? Listen { get; set; }
 
@@ -45,7 +52,7 @@ public sealed class PeerPaths
     )
     {
         if (!Volatile.Read(ref _others).TryGetValue(main, out var others))
-            return await SocketSetup.ConnectAsync(main, localAddress, cancellationToken);
+            return await SocketSetup.ConnectAsync(main, localAddress, UserTimeout, cancellationToken);
         var first = Volatile.Read(ref _best).GetValueOrDefault(main, main);
         using var losers = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<(Socket Socket, IPEndPoint At)>> tries = [];
@@ -119,11 +126,11 @@ public sealed class PeerPaths
             ImmutableInterlocked.AddOrUpdate(ref _best, main, at, (_, _) => at);
     }
 
-    private static async Task<(Socket Socket, IPEndPoint At)> TryAsync(
+    private async Task<(Socket Socket, IPEndPoint At)> TryAsync(
         IPEndPoint at,
         IPAddress? localAddress,
         CancellationToken cancellationToken
-    ) => (await SocketSetup.ConnectAsync(at, localAddress, cancellationToken), at);
+    ) => (await SocketSetup.ConnectAsync(at, localAddress, UserTimeout, cancellationToken), at);
 
     /// <summary>Closes a connection that succeeded after another one had been chosen.</summary>
     private static async Task LetGoAsync(Task<(Socket Socket, IPEndPoint At)> late)

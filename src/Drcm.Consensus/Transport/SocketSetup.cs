@@ -8,13 +8,15 @@ internal static class SocketSetup
     /// <summary>TCP_USER_TIMEOUT of Linux: data that stays unacknowledged for this long means that the peer's host is
     /// gone.</summary>
     private const int TcpUserTimeoutOption = 18;
-    private static readonly TimeSpan UnacknowledgedMax = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>The shortest user timeout, which lets TCP resend a lost packet once.</summary>
+    private const int UserTimeoutLeastMs = 400;
 
     private const int KeepAliveIdleSeconds = 1;
     private const int KeepAliveIntervalSeconds = 1;
     private const int KeepAliveProbes = 2;
 
-    public static void Apply(Socket socket)
+    public static void Apply(Socket socket, TimeSpan userTimeout)
     {
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
@@ -24,7 +26,7 @@ internal static class SocketSetup
         if (OperatingSystem.IsLinux())
         {
             Span<byte> milliseconds = stackalloc byte[sizeof(int)];
-            BitConverter.TryWriteBytes(milliseconds, (int)UnacknowledgedMax.TotalMilliseconds);
+            BitConverter.TryWriteBytes(milliseconds, Math.Max(UserTimeoutLeastMs, (int)userTimeout.TotalMilliseconds));
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeoutOption, milliseconds);
         }
     }
@@ -45,13 +47,14 @@ internal static class SocketSetup
     public static async ValueTask<Socket> ConnectAsync(
         IPEndPoint remote,
         IPAddress? localAddress,
+        TimeSpan userTimeout,
         CancellationToken cancellationToken
     )
     {
         var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            Apply(socket);
+            Apply(socket, userTimeout);
             if (localAddress is not null && localAddress.AddressFamily == remote.AddressFamily)
             {
                 BindIfThere(socket, localAddress);

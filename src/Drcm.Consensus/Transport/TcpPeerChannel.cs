@@ -17,7 +17,7 @@ internal sealed class TcpPeerChannel(
     public const int FrameBytesMax = 64 * 1024;
     public const byte UserFrame = 0;
     private const int PrefixBytes = sizeof(int) + 1;
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(1);
+    private TimeSpan HandshakeTimeout => TimeSpan.FromSeconds(Math.Max(1, 3 * connectTimeout.TotalSeconds));
 
     private readonly Lock _sync = new();
     private Dictionary<string, FrameSender> _senders = new(StringComparer.Ordinal);

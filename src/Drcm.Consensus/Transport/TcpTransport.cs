@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Transport;
@@ -28,6 +29,7 @@ internal sealed class TcpTransport : ILogTransport
     {
         var self = options.Members[options.Self];
         var localAddress = options.LocalAddress ?? (IsAny(self.Address) ? null : self.Address);
+        options.Paths.UserTimeout = options.Times.Unacknowledged;
         var handshake = _handshake = new PeerHandshake(options.Self, options.Keys, refused, counters)
         {
             Generation = options.Generation.Name,
@@ -35,8 +37,10 @@ internal sealed class TcpTransport : ILogTransport
         };
         _peers = new(options.Self, handshake, localAddress, options.Times.Connect, counters);
         _requests = new(options.Self, handshake, localAddress, options.Times.Connect, counters, options.Door);
+        var any = self.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
+        var port = options.Paths.ListensEverywhere ? new IPEndPoint(any, self.Port) : self;
         _listener = new(
-            [self, .. IsAny(self.Address) ? [] : options.Paths.Own],
+            [port, .. IsAny(port.Address) ? [] : options.Paths.Own],
             handshake,
             options.PreambleTimeout,
             () => ConnectionsPerMemberMax * (_peerCount + 1),
@@ -45,7 +49,7 @@ internal sealed class TcpTransport : ILogTransport
             _requests.ServeAsync
         );
         _listener.Guests = options.Guests;
-        if (!IsAny(self.Address))
+        if (!IsAny(port.Address))
             options.Paths.Listen = own => _listener.Listen([self, .. own]);
         SetPeers(options.Members);
         _connector = new(handshake, localAddress, options.Times.Connect, options.Times.Request, counters);

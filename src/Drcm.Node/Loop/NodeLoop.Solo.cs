@@ -67,6 +67,8 @@ internal sealed partial class NodeLoop
     {
         // Leaves the loop's own thread, because sockets are opened.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var gateways = _parts.Arbitration.GatewaysFor(question);
+        Post(now => _core.Notice(now, (host, _) => host.GatewaysSeen(gateways)));
         var answer = await _parts.Arbitration.AskAsync(question, _stopping.Token);
         Post(now => _core.Sampled(now, id, answer));
     }

@@ -300,6 +300,7 @@ internal sealed partial class NodeLoop : IDisposable
     {
         _core.SetClock(now, _parts.Clock.Wall);
         _core.Tick(now);
+        _parts.Log.StandLast(_core.StandsLast);
     }
 
     /// <param name="path">Null: from an address that does not belong to the cluster.</param>

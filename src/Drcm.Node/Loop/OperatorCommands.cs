@@ -61,7 +61,7 @@ internal static class OperatorCommands
             IncompleteRequest r => Refuse(r.WhyNot),
             ExpiringRequest { End: { } end } r => WithEnd(Read(actor, r with { End = null }), end),
             ConfigApplyRequest r => ReadConfiguration(r.ConfigText, r.AskedNode, new LogIndex(r.BasedOn)),
-            ConfirmDownRequest r => OfNode(r, r.Node, node => new ConfirmFenced(node, By(actor, r.Reason))),
+            ConfirmDownRequest r => OfNode(r, r.Node, node => Confirmed(node, By(actor, r.Reason))),
             NodeStandbyRequest r => OfNode(r, r.Node, node => new SetStandby(node) { AcceptsGap = r.AcceptsGap }),
             NodeActivateRequest r => OfNode(r, r.Node, node => new Activate(node)),
             ResourceMoveRequest r => ReadMove(r),
@@ -115,6 +115,9 @@ internal static class OperatorCommands
     private static CommandOrRefusal Accept(Command command) => (command, []);
 
     private static CommandOrRefusal Refuse(string whyNot) => (null, [whyNot]);
+
+    private static Command Confirmed(NodeId name, string by) =>
+        NamedNodes.IsSite(name.Value) ? new ConfirmSiteDown(name.Value, by) : new ConfirmFenced(name, by);
 
     private static CommandOrRefusal ReadMove(ResourceMoveRequest request)
     {

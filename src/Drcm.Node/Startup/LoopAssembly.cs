@@ -127,7 +127,7 @@ internal sealed class LoopAssembly
             Addresses: peers.Addresses,
             OwnPaths: new OwnPaths(
                 identity.Id,
-                local.BindToKeepAliveIp,
+                !peers.Paths.ListensEverywhere,
                 peers.Udp,
                 peers.Paths,
                 loggers.CreateLogger<OwnPaths>()

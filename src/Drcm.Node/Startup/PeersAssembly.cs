@@ -37,9 +37,11 @@ internal sealed record PeersAssembly(
         var ring = new KeyRing(OpenKeys(identity));
         if (RuntimeFeature.IsDynamicCodeCompiled)
             _ = Task.Run(() => TlsWarming.RunAsync(ring.Transport, CancellationToken.None));
+        var isBound = local.BindToKeepAliveIp && !identity.Self.IsBehindNat;
         var paths = new PeerPaths
         {
-            Own = local.BindToKeepAliveIp ? NodeAddresses.Of(here, identity.Places).FurtherLog : [],
+            ListensEverywhere = !isBound,
+            Own = isBound ? NodeAddresses.Of(here, identity.Places).FurtherLog : [],
         };
         var guests = new GuestDoor(GuestWire.Mark);
         var log = OpenLog(
@@ -54,10 +56,7 @@ internal sealed record PeersAssembly(
         var history = new EventHistory();
         var meter = new EventMeter(identity.Id);
         var leaseMargin = new LeaseMargin();
-        var udp = new UdpLink(
-            OwnPaths.Of(here, identity.Places, local.BindToKeepAliveIp),
-            lease.Inherited > MonotonicClock.Now
-        );
+        var udp = new UdpLink(OwnPaths.Of(here, identity.Places, isBound), lease.Inherited > MonotonicClock.Now);
         var addresses = new PeerAddresses(
             identity.Id,
             identity.Places,

@@ -54,8 +54,10 @@ public abstract record MovingCommand : WishCommand
         base.By(state, reports) is MovingCommand move ? move with { Reports = reports } : this;
 }
 
+/// <param name="Node">A node, or <c>site:NAME</c>; see <see cref="NamedNodes"/>.</param>
 public sealed record SetStandby(NodeId Node) : MovingCommand;
 
+/// <param name="Node">A node, or <c>site:NAME</c>; see <see cref="NamedNodes"/>.</param>
 public sealed record Activate(NodeId Node) : Command;
 
 /// <param name="Target">Null: the placement rules decide again (clears an earlier request).</param>
@@ -133,6 +135,14 @@ public sealed record ConfirmFenced(NodeId Node, string By) : Command
 
     /// <summary>The leader continues alone, and uses this confirmation because no arbitrator answers.</summary>
     public bool IsGoneBy { get; init; }
+}
+
+/// <summary>An operator's confirmation that all hosts of a site are off.</summary>
+/// <param name="Site">As <c>site:NAME</c>.</param>
+public sealed record ConfirmSiteDown(string Site, string By) : Command
+{
+    /// <summary>The confirmation for each node, with what the leader knows about it.</summary>
+    public ImmutableArray<ConfirmFenced> Hosts { get; init; } = [];
 }
 
 /// <summary>A fence agent reports that a node is cut off its shared storage.</summary>

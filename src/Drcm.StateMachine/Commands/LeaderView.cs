@@ -19,6 +19,9 @@ public sealed record LeaderView
     /// <summary>Nodes from which a message has arrived here within D.</summary>
     public ImmutableArray<NodeId> Reachable { get; init; } = [];
 
+    /// <summary>Nodes that are down, and would get no lease because of broken links.</summary>
+    public ImmutableArray<NodeId> WithoutMajority { get; init; } = [];
+
     /// <summary>The other node of a pair, if somebody has confirmed to this node that it is off.</summary>
     public NodeId? ConfirmedOff { get; init; }
 

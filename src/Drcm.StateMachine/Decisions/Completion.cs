@@ -10,11 +10,10 @@ internal static class Completion
     public static Command Of(Command command, ClusterState state, LeaderView view) =>
         command switch
         {
-            ConfirmFenced fenced => fenced with
+            ConfirmFenced fenced => Completed(fenced, view),
+            ConfirmSiteDown site => site with
             {
-                HeardBy = HeardBy(view, fenced.Node),
-                OriginalHeardBy = Originals.HeardBy(view.Reports, fenced.Node),
-                IsGoneBy = fenced.Node == view.ConfirmedOff,
+                Hosts = [.. NamedNodes.Of(state, site.Site).Select(node => Completed(new(node, site.By), view))],
             },
             AcceptCommitLoss loss => loss with
             {
@@ -36,6 +35,14 @@ internal static class Completion
             WishCommand wish => wish.By(state, view.Reports),
             Configure configure => configure with { Reports = view.Reports },
             _ => command,
+        };
+
+    private static ConfirmFenced Completed(ConfirmFenced fenced, LeaderView view) =>
+        fenced with
+        {
+            HeardBy = HeardBy(view, fenced.Node),
+            OriginalHeardBy = Originals.HeardBy(view.Reports, fenced.Node),
+            IsGoneBy = fenced.Node == view.ConfirmedOff,
         };
 
     /// <summary>An operator may confuse two hosts, so a confirmation is refused while any node receives messages from

@@ -106,7 +106,7 @@ public static class Decider
             case AdvanceKeyRotation c:
                 KeyRotationCommand.Run(plan, c);
                 break;
-            case ConfirmFenced or ConfirmCutOff or ReportFencing:
+            case ConfirmFenced or ConfirmSiteDown or ConfirmCutOff or ReportFencing:
                 FenceReports.Run(plan, command);
                 break;
             case ReportJoin c:

@@ -186,6 +186,18 @@ internal sealed class Plan(ClusterState state)
     /// <summary>Adds a sentence for the operator who gave the command: what the events mean.</summary>
     public void Note(string sentence) => _notes.Add(sentence);
 
+    /// <summary>Makes notes of the refusals if a command has changed some of its nodes, so that the operator learns
+    /// about the others.</summary>
+    public void NoteRefusals()
+    {
+        if (_events.Count == 0)
+            return;
+        foreach (var refusal in _refusals)
+            Note(refusal.Sentence);
+        _refusals.Clear();
+        _refusalsLeftOut = 0;
+    }
+
     /// <summary>Adds a note about a risk of the command.</summary>
     public void Warn(string clause)
     {

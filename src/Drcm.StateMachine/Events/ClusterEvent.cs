@@ -261,7 +261,11 @@ public sealed record NodeOriginalHeard(NodeId Node) : ClusterEvent(EventTable.No
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>:
 /// both.</param>
 public sealed record QuorumSoloArmed(LogIndex After, ImmutableArray<NodeId> ReportedBy)
-    : ClusterEvent(EventTable.QuorumSoloArmed);
+    : ClusterEvent(EventTable.QuorumSoloArmed)
+{
+    /// <summary>The nodes have different default gateways. The event is repeated when that changes.</summary>
+    public bool GatewaysDiffer { get; init; }
+}
 
 /// <summary>Neither node of the pair may continue alone any more, because another node is about to vote, or because no
 /// arbitrator is configured.</summary>

@@ -18,7 +18,11 @@ public sealed record DatabaseMoveCancelled(string Database, LogIndex After)
 /// docs/internals/postgres.md).</summary>
 /// <param name="After">Index of the last promotion.</param>
 public sealed record DatabaseTakeoverBegun(string Database, LogIndex After)
-    : ClusterEvent(EventTable.DatabaseTakeoverBegun);
+    : ClusterEvent(EventTable.DatabaseTakeoverBegun)
+{
+    /// <summary>How long the primary has hung; zero: it is replaced for another reason.</summary>
+    public TimeSpan Delay { get; init; }
+}
 
 /// <summary>The node may start its copy of a database as the primary, once.</summary>
 /// <param name="After">Index of the takeover; 0: the database is new.</param>

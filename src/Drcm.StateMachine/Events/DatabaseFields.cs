@@ -40,6 +40,7 @@ internal static class DatabaseFields
             Restores = f.HasMore(d?.Restores.IsEmpty == false)
                 ? f.Parts(d?.Restores, DatabaseState.PromotionsMax, Left)
                 : [],
+            HungFor = f.HasMore(d?.HungFor > TimeSpan.Zero) ? f.Span(d?.HungFor) : default,
         };
 
     public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) =>

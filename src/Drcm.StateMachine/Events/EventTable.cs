@@ -255,7 +255,11 @@ internal static class EventTable
 
     public static readonly EventType QuorumSoloArmed = Add<QuorumSoloArmed>(
         "quorum.solo_armed",
-        (ref f, e) => new(f.Index(e?.After), f.Nodes(e?.ReportedBy)),
+        (ref f, e) =>
+            new(f.Index(e?.After), f.Nodes(e?.ReportedBy))
+            {
+                GatewaysDiffer = f.HasMore(e?.GatewaysDiffer == true) && f.Flag(e?.GatewaysDiffer),
+            },
         (e, _) => new(Detail: $"after the voters of index {e.After}")
     );
 
@@ -488,7 +492,11 @@ internal static class EventTable
 
     public static readonly EventType DatabaseTakeoverBegun = Add<DatabaseTakeoverBegun>(
         "database.takeover_begun",
-        (ref f, e) => new(f.Name(e?.Database), f.Index(e?.After)),
+        (ref f, e) =>
+            new(f.Name(e?.Database), f.Index(e?.After))
+            {
+                Delay = f.HasMore(e?.Delay > TimeSpan.Zero) ? f.Span(e?.Delay) : default,
+            },
         (e, _) => EventAbout.Of(e.Database),
         FeatureLevel.Third
     );

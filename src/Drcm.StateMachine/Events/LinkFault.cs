@@ -34,7 +34,7 @@ public static class LinkFaults
             LinkFault.NoCarrier => $"{Name(node, link)} has no carrier",
             LinkFault.Off => $"{Name(node, link)} is switched off",
             LinkFault.Missing when IpAddressDefinition.AddressIn(link) is { } address =>
-                $"{node} has no address in the network of {address}",
+                $"{node} has no address in the network of {AddressList.InWords(address)}",
             LinkFault.Missing => $"{node} has no interface {link}",
             LinkFault.Silent => $"{Name(node, link)} reaches none of its neighbours in link_check",
             LinkFault.GateStuck => $"{Name(node, link)} is blocked, because drcm cannot update its rules in nftables",
@@ -48,8 +48,11 @@ public static class LinkFaults
             LinkFault.NoCarrier => "check its cable and its switch port",
             LinkFault.Off when IpAddressDefinition.AddressIn(link) is not null =>
                 $"on {node}: ip link set INTERFACE up",
-            LinkFault.Missing when IpAddressDefinition.AddressIn(link) is not null =>
-                $"give {node} such an address, or add netmask and interface to the row in [CM_IPADDRS]",
+            LinkFault.Missing when IpAddressDefinition.AddressIn(link) is { } list && AddressList.Is(list) =>
+                $"give {node} such an address, or add an address in a network of {node} to the row in [CM_IPADDRS]",
+            LinkFault.Missing when IpAddressDefinition.AddressIn(link) is { } address =>
+                $"give {node} such an address or, at a routed site, write one address for each network in "
+                    + $"[CM_IPADDRS]: '{address}|ADDRESS'",
             LinkFault.Off => $"on {node}: ip link set {link} up",
             LinkFault.Missing => $"create it on {node}, or correct its rows in [CM_IPADDRS]",
             LinkFault.Silent => "check the switch and these neighbours",
@@ -59,6 +62,6 @@ public static class LinkFaults
 
     private static string Name(NodeId node, string link) =>
         IpAddressDefinition.AddressIn(link) is { } address
-            ? $"the interface of {node} for {address}"
+            ? $"the interface of {node} for {AddressList.InWords(address)}"
             : $"{link} of {node}";
 }

@@ -202,6 +202,14 @@ internal sealed class Leader(
         {
             Reports = lease.HeardReports(now),
             Reachable = Reachable(now),
+            WithoutMajority =
+            [
+                .. _state
+                    .Nodes.Values.Where(n =>
+                        n.Status == NodeStatus.Down && lease.View.BrokenLinks.LacksMajority(now, n.Id)
+                    )
+                    .Select(n => n.Id),
+            ],
             ConfirmedOff = pair.IsConfirmed ? pair.Peer : null,
             Self = options.Self,
             Edited = file.Edited,

@@ -25,9 +25,11 @@ internal sealed class MemberChanges(INodeEffects effects)
         return true;
     }
 
+    public bool IsFree(TimeSpan now) => _running is null && !(now < _notBefore);
+
     public void Take(TimeSpan now, LogStep? step)
     {
-        if (step is null || _running is not null || now < _notBefore)
+        if (step is null || !IsFree(now))
             return;
         _running = step;
         if (_pause == PauseMin)

@@ -119,6 +119,7 @@ public partial class NodeCore
                             .Behind(State, definition, heard, _options.Level)
                             .Where(b => b.Release is not null || State.Nodes[b.Node].Status != NodeStatus.Up),
                     ],
+            Links = Links(now),
             Unstopped = _reconciler.Unstopped,
             Violation = Violation,
             IsRemoved = IsRemoved,

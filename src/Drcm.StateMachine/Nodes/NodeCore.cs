@@ -1,8 +1,10 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
@@ -33,10 +35,12 @@ public partial class NodeCore
     private readonly OriginalHosts _originals;
     private readonly OwnHost _host;
     private readonly Leader _leader;
+    private readonly Resignation _resignation;
     private readonly Leaving _leaving;
     private readonly StateWatch _watch;
     private NodeReport? _reported;
     private TimeSpan? _lastStep;
+    private NodeId? _unheard;
     private bool _isDiscarded;
 
     public NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects)
@@ -76,6 +80,7 @@ public partial class NodeCore
         _originals = new OriginalHosts(lease.View, effects);
         _host = new OwnHost(options, now, effects, reconciler);
         _leader = new Leader(options, effects, lease, pair, _file, _fencing, DecideInOwnHistory);
+        _resignation = new Resignation(lease.View);
         _watch = new StateWatch(effects.Note);
         _leaving = new Leaving(options, effects, lease, pair, reconciler);
     }
@@ -98,6 +103,9 @@ public partial class NodeCore
     /// <summary>When <see cref="Tick"/> is due if there is no other input before.</summary>
     public TimeSpan NextWake { get; private set; }
 
+    /// <summary>This node should be the last candidate in an election.</summary>
+    public bool StandsLast { get; private set; }
+
     /// <summary>Does the work that is due by time. Call this at least once in every interval, after all waiting
     /// messages were passed to <see cref="Receive"/> (O20).</summary>
     public void Tick(TimeSpan now) => Take(now, () =>
@@ -108,6 +116,7 @@ public partial class NodeCore
             _reconciler.Notices.Step(now);
             _lease.Tick(now, _leaseOutputs);
             _leader.Tick(now);
+            FollowLinks(now);
         });
 
     public void Receive(TimeSpan now, Message message) => Take(now, () =>
@@ -314,6 +323,7 @@ public partial class NodeCore
             IsHostLeaving = _leaving.IsOfHost,
             Trouble = _trouble.What ?? "",
             HoldsExclusive = _reconciler.HoldsExclusive,
+            Inherited = _options.Level >= FeatureLevel.Fifth ? _reconciler.InheritedAt(State) : null,
             Slots = _reconciler.Reports,
             Crontabs = _host.Crontabs.Untold(State),
             MountsSeenFor = _host.Mounts.SeenFor,
@@ -322,10 +332,11 @@ public partial class NodeCore
             IsForeignOpen = _reconciler.IsForeignOpen,
             Foreign = _reconciler.Foreign,
             Triggers = _reconciler.Triggers,
+            Gateways = State.Level >= FeatureLevel.Fifth && Peer is not null ? _host.Gateways : "",
             Links = _host.Links.ReportsAt(State.Level),
             Unfit =
                 State.Level >= FeatureLevel.Third
-                    ? _host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self))
+                    ? WithUnheard(_host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self)))
                     : [],
             Addresses = _reconciler.Notices.Reports,
             Databases =
@@ -343,6 +354,28 @@ public partial class NodeCore
         if (isUrgent)
             _lease.SendNow(now, _leaseOutputs);
     }
+
+    private protected virtual NodeId? BetterLeader(TimeSpan now) => _lease.View.BrokenLinks.BetterLeader(now);
+
+    /// <summary>Lets a voter lead that hears all nodes.</summary>
+    private void FollowLinks(TimeSpan now)
+    {
+        // A voter of an earlier release would win the election, whatever it hears.
+        if (State.Level < FeatureLevel.Fifth)
+            return;
+        var better = BetterLeader(now);
+        StandsLast = better is not null;
+        if (_resignation.WhyResign(now, IsLeading && _leader.Members.IsFree(now), better) is { } why)
+            _leader.Members.Take(now, new LogStep(LogStepKind.Resign, _options.Self, why));
+        _unheard =
+            IsLeading && !StandsLast ? _lease.View.BrokenLinks.UnheardFor(now, _lease.View.Timing.DeadAfter) : null;
+    }
+
+    /// <summary>Adds the node that this leader does not hear. That causes an entry, so O7 decides at once.</summary>
+    private ImmutableArray<UnfitReport> WithUnheard(ImmutableArray<UnfitReport> unfit) =>
+        _unheard is { } node && unfit.Length < UnfitReport.CountMax
+            ? unfit.Add(new($"{new HostFault(HostFaultKind.Unheard, node.Value)}", "no voter hears all nodes"))
+            : unfit;
 
     private void Flush()
     {

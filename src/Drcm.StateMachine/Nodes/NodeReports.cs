@@ -30,6 +30,7 @@ internal static class NodeReports
         {
             Databases = [.. report.Databases.Select(d => d.Steady())],
             Disks = [.. report.Disks.Select(d => d.Steady())],
+            Inherited = null,
         };
 
     private static NodeReport WithoutLists(NodeReport report) =>

@@ -24,6 +24,9 @@ public sealed record NodeSnapshot(
     /// <inheritdoc cref="NodeCore.IsRemoved"/>
     public bool IsRemoved { get; init; }
 
+    /// <inheritdoc cref="NodeCore.Links"/>
+    public ImmutableArray<LinkFigures> Links { get; init; } = [];
+
     /// <summary>Resources that could not be stopped here.</summary>
     public ImmutableArray<UnstoppedResource> Unstopped { get; init; } = [];
 

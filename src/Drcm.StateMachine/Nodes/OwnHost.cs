@@ -61,6 +61,12 @@ public sealed class OwnHost
 
     internal ImmutableArray<DiskReport> Disks { get; private set; } = [];
 
+    internal string Gateways { get; private set; } = "";
+
+    /// <summary>The addresses of the default gateways that this node of a pair would ask.</summary>
+    public void GatewaysSeen(IEnumerable<string> addresses) =>
+        Gateways = Words.Clip(string.Join(' ', new SortedSet<string>(addresses, StringComparer.Ordinal)));
+
     /// <summary>Another program has changed a resource that runs here.</summary>
     public void Disturbed(TimeSpan now, ResourceId resource) => _reconciler.LookAgain(now, resource);
 

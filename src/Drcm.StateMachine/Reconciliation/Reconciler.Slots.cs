@@ -30,6 +30,10 @@ public partial class Reconciler
     /// <summary>The slots that the log gives this node, sorted.</summary>
     internal SlotState[] Own(ClusterState state) => _ownSlots.In(state);
 
+    /// <inheritdoc cref="NodeReport.Inherited"/>
+    internal int? InheritedAt(ClusterState state) =>
+        IsIntroduced(state) ? null : _adopted.Count + Awake.Count(r => r.Phase == LocalPhase.Running);
+
     private SlotRecord Record(SlotState slot)
     {
         var records = RecordsOf(slot.Id.Resource);

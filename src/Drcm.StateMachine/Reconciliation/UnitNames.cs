@@ -30,8 +30,9 @@ public sealed record UnitNames(ImmutableSortedDictionary<string, string> Own)
         );
     }
 
-    /// <summary>Whether two rows stand for the same thing on this host.</summary>
-    internal bool AreSame(ResourceDefinition one, ResourceDefinition other) => Of(one) == Of(other);
+    /// <summary>Whether two rows stand for the same thing on this host, or share an address.</summary>
+    internal bool AreSame(ResourceDefinition one, ResourceDefinition other) =>
+        IdentityParts.Overlap(Of(one), Of(other));
 
     private string Of(ResourceDefinition row) =>
         row is ServiceDefinition { Unit: { } unit } && Own.TryGetValue(unit, out var own)

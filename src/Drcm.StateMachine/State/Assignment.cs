@@ -26,8 +26,8 @@ internal static class Assignment
         if (WhyUnfit(state, definition, e.Node) is { } why)
             return why;
         var identity = topology.IdentityAt(state.Level);
-        if (identity.Length > 0 && state.Holders.TryGetValue(identity, out var holder) && holder != slot.Id)
-            return $"{holder} holds the same thing ({identity})";
+        if (OtherHolder(state, topology) is { } held)
+            return $"{held.By} holds the same thing ({held.Part})";
         if (HeldUnnamed(state, topology, slot.Id) is { } former)
             return $"{former}, from before it was exclusive, is not stopped yet";
         if (DiskRecords.Of(state, identity)?.Outdated.ContainsKey(e.Node) == true)
@@ -54,6 +54,17 @@ internal static class Assignment
                 Reason = context.Reason,
             }
         );
+    }
+
+    /// <summary>Another slot that holds something that this one is to hold exclusively; null: none does.</summary>
+    internal static (SlotId By, string Part)? OtherHolder(ClusterState state, SlotTopology slot)
+    {
+        foreach (var part in IdentityParts.Of(slot.IdentityAt(state.Level)))
+        {
+            if (state.Holders.TryGetValue(part, out var holder) && holder != slot.Id)
+                return (holder, part);
+        }
+        return null;
     }
 
     /// <summary>The member of the slot's group that runs on another node; null if there is none.</summary>

@@ -103,7 +103,7 @@ public sealed record ClusterState
     public ImmutableSortedDictionary<string, DiskState> Disks { get; init; } =
         ImmutableSortedDictionary.Create<string, DiskState>(StringComparer.Ordinal);
 
-    /// <summary>The slot that holds each physical identity (<see cref="SlotState.HeldIdentity"/>). Derived from
+    /// <summary>The slot that holds each part of an identity (<see cref="SlotState.HeldIdentity"/>). Derived from
     /// <see cref="Slots"/>, not in the digest.</summary>
     public ImmutableSortedDictionary<string, SlotId> Holders { get; init; } =
         ImmutableSortedDictionary.Create<string, SlotId>(StringComparer.Ordinal);
@@ -127,6 +127,13 @@ public sealed record PairState(Generation Generation, bool IsSolo, bool IsTold, 
     /// <summary>The number of the generation since which the owner is alone, if it has begun this one after an accepted
     /// loss; otherwise 0.</summary>
     public long AloneSince { get; init; }
+
+    /// <summary>True if a default gateway is an arbitrator only while both nodes share it. False for a pair that was
+    /// formed below <see cref="FeatureLevel.Fifth"/>.</summary>
+    public bool NeedsSharedGateway { get; init; }
+
+    /// <summary>True if the nodes have reported different default gateways.</summary>
+    public bool GatewaysDiffer { get; init; }
 
     public static PairState None { get; } = new(default, false, false, LogIndex.None);
 
@@ -317,6 +324,9 @@ public sealed record SlotState
     /// <summary>The slot has failed after its start, and does not run again yet. Only for the history and the metrics:
     /// no placement depends on it.</summary>
     public bool IsInRepair { get; init; }
+
+    /// <summary>The site of the node that has released it last, which has the first backups; empty: none.</summary>
+    public string LastSite { get; init; } = "";
 
     /// <summary>The node that had to release the slot during a maintenance, and gets it back before the end of the
     /// maintenance. Null: there is none, or it has the slot again.</summary>

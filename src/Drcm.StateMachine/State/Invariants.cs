@@ -18,13 +18,15 @@ public static class Invariants
             var slot = after.Slots.GetValueOrDefault(id);
             CheckSlot(after, before.Slots.GetValueOrDefault(id), slot, found);
             // The table of holders names only the newest one.
-            if (
-                slot is not null
-                && before.Holders.TryGetValue(slot.HeldIdentity, out var former)
-                && former != id
-                && after.Slots.GetValueOrDefault(former)?.HeldIdentity == slot.HeldIdentity
-            )
-                found.Add($"{id} holds the same as {former}");
+            foreach (var part in IdentityParts.Of(slot?.HeldIdentity ?? ""))
+            {
+                if (
+                    before.Holders.TryGetValue(part, out var former)
+                    && former != id
+                    && IdentityParts.Has(after.Slots.GetValueOrDefault(former)?.HeldIdentity, part)
+                )
+                    found.Add($"{id} holds the same as {former}");
+            }
         }
         if (slots is null)
             CheckHolders(after, after.Holders.Keys, found);
@@ -45,7 +47,7 @@ public static class Invariants
     private static void CheckSlot(ClusterState state, SlotState? before, SlotState? slot, List<string> found)
     {
         if (before is { HeldIdentity.Length: > 0 })
-            CheckHolders(state, [before.HeldIdentity], found);
+            CheckHolders(state, IdentityParts.Of(before.HeldIdentity), found);
         if (slot is null)
             return;
         var isFree = slot.Phase == SlotPhase.Free;
@@ -58,7 +60,8 @@ public static class Invariants
         Check(slot.Token <= state.Version, "has a token from the future");
         Check(before is null || slot.Token >= before.Token, "has a lower token than before");
         Check(slot.Owner is not { } owner || state.Nodes.ContainsKey(owner), "is owned by a node that does not exist");
-        Check(!isHolder || state.Holders.GetValueOrDefault(slot.HeldIdentity) == slot.Id, "is not the only holder");
+        foreach (var part in IdentityParts.Of(slot.HeldIdentity))
+            Check(state.Holders.GetValueOrDefault(part) == slot.Id, "is not the only holder");
         Check(slot.Failures.IsEmpty || slot.Failures.Values.All(f => f > 0), "has a count of failures below one");
         Check(
             slot.Phase != SlotPhase.Releasing || (isHolder && slot.ReleaseBudget > TimeSpan.Zero),
@@ -78,7 +81,7 @@ public static class Invariants
         {
             if (!state.Holders.TryGetValue(identity, out var holder))
                 continue;
-            if (state.Slots.GetValueOrDefault(holder)?.HeldIdentity != identity)
+            if (!IdentityParts.Has(state.Slots.GetValueOrDefault(holder)?.HeldIdentity, identity))
                 found.Add($"{holder} counts as the holder of something that it does not hold");
         }
     }

@@ -155,6 +155,7 @@ internal static class StateFields
                 ? f.Index(s.RestartQueuedAt)
                 : LogIndex.None,
             IsInRepair = f.HasMore(s.IsInRepair) && f.Flag(s.IsInRepair),
+            LastSite = f.HasMore(s.LastSite.Length > 0) ? f.Name(s.LastSite) : "",
         };
     }
 
@@ -215,6 +216,8 @@ internal static class StateFields
         {
             Lost = Generation(ref f, p?.Lost),
             AloneSince = f.HasMore(p?.AloneSince > 0) ? f.Long(p?.AloneSince) : 0,
+            NeedsSharedGateway = f.HasMore(p?.NeedsSharedGateway == true) && f.Flag(p?.NeedsSharedGateway),
+            GatewaysDiffer = f.HasMore(p?.GatewaysDiffer == true) && f.Flag(p?.GatewaysDiffer),
         };
 
     /// <summary>The fields of a generation. The first one has no owner.</summary>

@@ -94,10 +94,11 @@ public static class StateSnapshot
         var holders = state.Holders.ToBuilder();
         foreach (var slot in state.Slots.Values)
         {
-            if (slot.HeldIdentity.Length > 0 && !holders.TryAdd(slot.HeldIdentity, slot.Id))
-                throw new StateSnapshotException(
-                    $"{slot.HeldIdentity} is held by {holders[slot.HeldIdentity]} and by {slot.Id}"
-                );
+            foreach (var part in IdentityParts.Of(slot.HeldIdentity))
+            {
+                if (!holders.TryAdd(part, slot.Id))
+                    throw new StateSnapshotException($"{part} is held by {holders[part]} and by {slot.Id}");
+            }
         }
         var definition =
             state.DefinitionText.Length == 0

@@ -55,6 +55,30 @@ public sealed class FoundInterfaceStories
             && status.Links.Any(l => l.Problem == "node1 has no address in the network of 10.99.0.50");
     }
 
+    [Fact]
+    public async Task SeveralAddresses_OwnersDaemonIsKilled_GuardRemovesOneAndTheBackupTakesTheOther()
+    {
+        await using var cluster = await StartAsync("web, '10.98.0.50|10.99.0.50', nodes=all");
+        var (home, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
+        await ClusterOfHosts.RunSiteAsync(home.Host, "ip address add 10.99.0.1/24 dev eth0", Test);
+        await cluster.UntilAllAsync("node1 runs it", s => s.Slots is [{ IsRunning: true, Owner: "node1" }], Test);
+        await ClusterOfHosts.RunSiteAsync(backup.Host, "ip address add 10.98.0.2/25 dev eth0", Test);
+        Assert.Contains(" 10.99.0.50/24 ", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
+
+        await home.KillAsync(Test);
+
+        await cluster.WithinTimeoutAsync("node2 has the address of its network", UntilTakenAsync, Test);
+        Assert.DoesNotContain(".0.50/", await AddressesAsync(home, "eth0"), StringComparison.Ordinal);
+        Assert.DoesNotContain(" 10.99.0.50/", await AddressesAsync(backup, "eth0"), StringComparison.Ordinal);
+
+        async Task<bool> UntilTakenAsync(CancellationToken cancellationToken)
+        {
+            string[] show = ["ip", "address", "show", "to", "10.98.0.50"];
+            while ((await backup.Host.RunAsync(show, cancellationToken)).Output.Length == 0) { }
+            return true;
+        }
+    }
+
     [Theory]
     [InlineData("lo")]
     [InlineData("own0")]

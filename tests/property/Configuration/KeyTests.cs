@@ -26,6 +26,8 @@ public sealed class KeyTests
             "IsActive",
             "IsWitness",
             "IsVoter",
+            "Site",
+            "IsBehindNat",
             "Fence",
             "HomeResources",
             "Backups",

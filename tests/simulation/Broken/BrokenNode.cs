@@ -33,6 +33,9 @@ internal sealed class BrokenNode : NodeCore
     private protected override Generation? NewerHistory =>
         _rules.DecidesNothingAfterSteppingDown ? base.NewerHistory : null;
 
+    private protected override NodeId? BetterLeader(TimeSpan now) =>
+        _rules.YieldsLeadership ? base.BetterLeader(now) : null;
+
     private protected override Applied Apply(LogIndex index, EventBatch batch) =>
         _rules.Decisions.Apply(State, index, batch);
 

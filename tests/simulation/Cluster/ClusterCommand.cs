@@ -31,6 +31,7 @@ internal static class ClusterCommand
         --databases, each cluster has both.
         --directories: a replicated directory; no push may destroy a write without setting it aside. Not with
         --upgraded, --recovered, --databases or --disks.
+        --sites: two sites and a witness, up to 30 ms apart; sites and their link fail. Not with another kind.
         --words: compares the status of random nodes with the world. The runs stay the same.
         --lasting: the same with other faults: one lasts, then hosts fail together. Also tries margins, forecasts
         and remedies. Not with --upgraded or --recovered.
@@ -63,6 +64,9 @@ internal static class ClusterCommand
                     break;
                 case "--disks":
                     options = options with { HasDisk = true };
+                    break;
+                case "--sites":
+                    options = options with { HasSites = true };
                     break;
                 case "--directories":
                     options = options with { HasDirectory = true };

@@ -1,6 +1,7 @@
 using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.Simulation.Cluster.Statements;
 
 namespace Drcm.Simulation.Cluster;
@@ -50,6 +51,9 @@ internal sealed record ClusterOptions
     /// <summary>The cluster has a replicated directory, and a program that writes to it.</summary>
     public bool HasDirectory { get; init; }
 
+    /// <summary>The cluster has two sites and a witness, with delay between them.</summary>
+    public bool HasSites { get; init; }
+
     /// <summary>One fault lasts, and then hosts fail together, in place of the many short faults.</summary>
     public bool IsLasting { get; init; }
 
@@ -64,7 +68,8 @@ internal sealed record ClusterOptions
     }
 
     private ClusterStory FaultsOf(ulong seed) =>
-        HasDirectory ? DirectoryCluster.StoryOf(seed, this)
+        HasSites ? SiteStories.Of(seed, this)
+        : HasDirectory ? DirectoryCluster.StoryOf(seed, this)
         : HasDisk ? DiskStories.Of(seed, this)
         : HasDatabase ? DatabaseStories.Of(seed, this)
         : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
@@ -76,7 +81,7 @@ internal sealed record ClusterOptions
     public string Again =>
         $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
         + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
-        + $"{(Nodes is { } n ? $" --nodes {n}" : "")}"
+        + $"{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
         + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
         + $"{(Break is null ? "" : $" --break {Break}")}";
 }

@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 
@@ -37,6 +38,8 @@ internal sealed record ClusterStory(
         ["cable-pair"] = n => WorldCluster.WithCable(WorldCluster.WithArbitrator(WorldCluster.Of(n))),
         ["plain-database-witness"] = n => DatabaseCluster.Of(n, hasWitness: true),
         ["plain-database-pair"] = n => WorldCluster.WithArbitrator(DatabaseCluster.Of(n, hasWitness: false)),
+        [SiteStories.Plain] = SiteStories.WithoutDatabase,
+        [SiteStories.Database] = SiteStories.WithDatabase,
         ["plain-disk-witness"] = n => DiskCluster.Of(n),
         ["plain-disk-pair"] = n => WorldCluster.WithArbitrator(DiskCluster.Of(n)),
     };

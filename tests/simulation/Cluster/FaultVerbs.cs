@@ -1,5 +1,6 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -64,6 +65,11 @@ internal static class FaultVerbs
             ),
             ["serves-all"] = (0, 1, Expectations.ServesAll),
             ["serves-nothing"] = (0, 1, Expectations.ServesNothing),
+            ["cut-sites"] = (0, 1, (w, _, s) => SiteFaults.CutLink(w, s.Duration)),
+            ["site-off"] = (0, 1, (w, h, s) => SiteFaults.PowerOff(w, h, s.Duration)),
+            ["lose-site"] = (0, 1, SiteFaults.Lose),
+            ["try-link"] = (0, 1, (w, _, s) => SiteFaults.TryLink(w, s)),
+            ["a-site-serves"] = (0, 1, (w, _, _) => SiteFaults.ExpectService(w)),
             ["check-causes"] = (0, 1, CauseChecks.Run),
             ["check-outages"] = (0, 1, OutageTrial.Run),
             ["try-loss"] = (0, 1, LossTrial.Run),

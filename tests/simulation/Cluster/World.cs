@@ -54,6 +54,8 @@ internal sealed class World
         Random = new SplitMix64(seed);
         SnapshotRandom = new SplitMix64(seed + 1_000_003);
         Definition = definition;
+        Sites = Topology.Of(definition).Sites;
+        SiteDelay = Sites.IsEmpty ? TimeSpan.Zero : TimeSpan.FromMilliseconds((long)(seed % 16));
         Rules = rules;
         Log = new WorldLog(this);
         _logs.Add(Log);
@@ -87,6 +89,11 @@ internal sealed class World
 
     /// <summary>The first configuration, the same on every node.</summary>
     public ClusterDefinition Definition { get; }
+
+    public Sites Sites { get; }
+
+    /// <summary>The time of a message from one site to another.</summary>
+    public TimeSpan SiteDelay { get; }
 
     public WorldRules Rules { get; }
 

@@ -82,6 +82,7 @@ internal sealed class WorldLog
         _proposals.Add(
             (
                 _world.Now
+                    + (_world.SiteDelay * 2)
                     + TimeSpan.FromMilliseconds(
                         2
                             + _world.Random.Below(6)
@@ -190,6 +191,12 @@ internal sealed class WorldLog
         return false;
     }
 
+    /// <summary>Whether entries reach the host. In a cluster with sites, they come only from the leader.</summary>
+    public bool Reaches(WorldHost host) =>
+        _world.Sites.IsEmpty || _leader is not { } leader
+            ? IsConnected(host)
+            : host.IsTakingPart && Has(host) && AreLinked(host, _world.Hosts[leader]);
+
     private bool AreLinked(WorldHost one, WorldHost other) =>
         one.Key == other.Key && !_world.Network.IsCut(one.Id, other.Id) && !_world.Network.IsCut(other.Id, one.Id);
 
@@ -253,6 +260,8 @@ internal sealed class WorldLog
         var candidates = _world.Hosts.Values.Where(h => CanLead(h) && h.Applied == _entries.Count).ToArray();
         if (candidates.Length == 0)
             return;
+        if (candidates.Where(h => !h.Core!.StandsLast).ToArray() is [_, ..] first)
+            candidates = first;
         _leader = candidates[(int)_world.Random.Below(candidates.Length)].Id;
         _lastIndex++;
         _world.Say($"{_leader} leads");

@@ -45,7 +45,12 @@ internal sealed class WorldNetwork(World world)
                 delay += world.Random.Below(DelayMax);
             _wire.Enqueue(
                 (to, message, key ?? world.Hosts[from].Key),
-                (world.Now + TimeSpan.FromMilliseconds(1 + delay), _order++)
+                (
+                    world.Now
+                        + TimeSpan.FromMilliseconds(1 + delay)
+                        + (world.Sites.AreTogether(from, to) ? default : world.SiteDelay),
+                    _order++
+                )
             );
         }
     }

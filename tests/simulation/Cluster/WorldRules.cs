@@ -65,6 +65,9 @@ internal sealed record WorldRules
     /// <summary>O26. Off: if DRBD is busy, the former look counts again.</summary>
     public bool UsesALookOnce { get; init; } = true;
 
+    /// <summary>Off: a leader stays, although another voter hears more nodes.</summary>
+    public bool YieldsLeadership { get; init; } = true;
+
     /// <summary>O16. Off: the resources of a killed or frozen daemon keep running.</summary>
     public bool HasGuard { get; init; } = true;
 

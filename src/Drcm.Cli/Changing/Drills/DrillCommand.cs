@@ -16,7 +16,7 @@ internal sealed class DrillCommand
     /// <summary>A drill is no way to keep a node on standby.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromDays(1);
 
-    private readonly Argument<string> _node = NodeCommand.Name();
+    private readonly Argument<string> _node = NodeCommand.NameOrSite();
 
     private readonly Option<string[]> _probe = new("--probe")
     {

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Changing.Drills;
 
 /// <summary>What the operator wants of a drill.</summary>
+/// <param name="Node">A nodename, or <c>site:NAME</c>.</param>
 /// <param name="Probes">Shell commands that succeed while clients are served.</param>
 /// <param name="Hold">How long the resources stay on their backup nodes.</param>
 /// <param name="Grace">How long a probe may fail after all resources have started.</param>

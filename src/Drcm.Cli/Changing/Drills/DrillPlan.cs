@@ -19,7 +19,7 @@ internal sealed record DrillPlan(
     /// <summary>The running slots that the standby stops, with their owners before and afterwards.</summary>
     public ImmutableArray<ForecastOwnerLine> Moving { get; } = Forecast is null ? [] : Stopped(Forecast);
 
-    /// <exception cref="ControlException">The daemon cannot be asked, or there is no such node.</exception>
+    /// <exception cref="ControlException">The daemon cannot be asked, or there is no such node or site.</exception>
     public static async Task<DrillPlan> MakeAsync(
         ControlClient client,
         DrillOptions options,
@@ -38,7 +38,8 @@ internal sealed record DrillPlan(
         var health = Health.Of(status);
         if (health.Level == HealthLevel.Critical)
             return new DrillPlan(status, null, [.. health.Sentences], []);
-        if (WhyNot(status, options.Node) is { } whyNot)
+        var nodes = NodeCommand.Named(status, options.Node);
+        if (WhyNot(status, options.Node, nodes) is { } whyNot)
             return new DrillPlan(status, null, [whyNot], []);
         var standby = new NodeStandbyRequest(options.Node);
         var ending = await foretell(options.Ending(standby));
@@ -49,8 +50,8 @@ internal sealed record DrillPlan(
         return new DrillPlan(
             status,
             forecast,
-            [.. ObstaclesIn(forecast, options)],
-            [.. findings, .. WithoutBackup(status, forecast, options.Node)]
+            [.. ObstaclesIn(forecast, options, nodes)],
+            [.. findings, .. WithoutBackup(status, forecast, nodes)]
         );
     }
 
@@ -68,29 +69,26 @@ internal sealed record DrillPlan(
         ];
     }
 
-    private static string? WhyNot(ClusterStatus status, string name)
+    private static bool Has(NodeLine[] nodes, string? name) => Array.Exists(nodes, node => node.Name == name);
+
+    private static string? WhyNot(ClusterStatus status, string name, NodeLine[] nodes)
     {
-        var node = status.Nodes.FirstOrDefault(n => n.Name == name)
-            ?? throw new ControlException(
-                $"there is no node {name}",
-                Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]),
-                ExitCodes.Usage
-            );
-        return node switch
-        {
-            { Status: not NodeStatus.Up } => $"{name} is not up; drcm status shows what to do.",
-            { Standby: not StandbyKind.None } => $"{name} is on standby already; drcm status shows what ends that.",
-            _ when status.Slots.All(s => s.Owner != name) => $"{name} runs no resource; name a node that does.",
-            _ when status.Cluster.InMaintenance => "Maintenance is on, so nothing moves; drcm maintenance off ends it.",
-            _ when status.Slots.FirstOrDefault(s => s.Phase is SlotPhase.Assigned or SlotPhase.Revoked) is { } slot =>
-                $"{slot.Slot} is starting or stopping; try again when that is over.",
-            _ => null,
-        };
+        if (Array.Find(nodes, n => n.Status != NodeStatus.Up && (n.IsActive || n.Name == name)) is { } down)
+            return $"{down.Name} is not up; drcm status shows what to do.";
+        if (Array.Find(nodes, n => n.Standby != StandbyKind.None) is { } standing)
+            return $"{standing.Name} is on standby already; drcm status shows what ends that.";
+        if (!status.Slots.Any(s => Has(nodes, s.Owner)))
+            return $"{name} runs no resource; name a node that does.";
+        if (status.Cluster.InMaintenance)
+            return "Maintenance is on, so nothing moves; drcm maintenance off ends it.";
+        return status.Slots.FirstOrDefault(s => s.Phase is SlotPhase.Assigned or SlotPhase.Revoked) is { } slot
+            ? $"{slot.Slot} is starting or stopping; try again when that is over."
+            : null;
     }
 
-    private static IEnumerable<string> ObstaclesIn(ForecastAnswer forecast, DrillOptions options)
+    private static IEnumerable<string> ObstaclesIn(ForecastAnswer forecast, DrillOptions options, NodeLine[] nodes)
     {
-        if (!forecast.Owners.Any(o => o.Before == options.Node && o.After is { } after && after != options.Node))
+        if (!forecast.Owners.Any(o => Has(nodes, o.Before) && o.After is { } after && !Has(nodes, after)))
             yield return $"No resource of {options.Node} would move to another node, so there is nothing to rehearse.";
         if (!forecast.IsSettled)
             yield return "Resources would move again and again; see drcm node standby --dry-run.";
@@ -100,11 +98,11 @@ internal sealed record DrillPlan(
     }
 
     /// <summary>A resource that goes on running on another node too needs no backup.</summary>
-    private static IEnumerable<string> WithoutBackup(ClusterStatus status, ForecastAnswer forecast, string node)
+    private static IEnumerable<string> WithoutBackup(ClusterStatus status, ForecastAnswer forecast, NodeLine[] nodes)
     {
         var owners = forecast.Owners.ToDictionary(o => o.Slot, StringComparer.Ordinal);
         var served = status
-            .Slots.Where(s => owners.GetValueOrDefault(s.Slot)?.After is { } after && after != node)
+            .Slots.Where(s => owners.GetValueOrDefault(s.Slot)?.After is { } after && !Has(nodes, after))
             .Select(s => (s.Kind, s.Nickname))
             .ToHashSet();
         return status
@@ -112,9 +110,9 @@ internal sealed record DrillPlan(
                 owners.GetValueOrDefault(s.Slot)?.Before is not null && !served.Contains((s.Kind, s.Nickname))
             )
             .DistinctBy(s => s.Group ?? s.Slot, StringComparer.Ordinal)
-            .Select(s => (Name: s.Group ?? s.Slot, s.Backups, Stays: owners[s.Slot].After is not null))
+            .Select(s => (Name: s.Group ?? s.Slot, s.Backups, owners[s.Slot].After))
             .Select(s =>
-                $"{s.Name} would {(s.Stays ? $"stay on {node}" : "stop")}: "
+                $"{s.Name} would {(s.After is null ? "stop" : $"stay on {s.After}")}: "
                 + (
                     s.Backups.IsEmpty
                         ? "it has no backup node. List one in cm.cfg."

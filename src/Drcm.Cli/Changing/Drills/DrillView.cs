@@ -53,7 +53,7 @@ internal sealed class DrillView(DrillPlan plan, ClusterStatus status)
             else if (failure is not null)
                 yield return $"{slot.Slot} failed on {failure.Node}: {slot.LastFailure}";
         }
-        if (status.Nodes.Any(n => n.Name == node && n.Standby != StandbyKind.Operator))
+        if (status.Nodes.Any(n => n.IsNamedBy(node) && n.IsActive && n.Standby != StandbyKind.Operator))
             yield return $"The standby of {node} has ended early: somebody has ended it, or --timeout is too short.";
     }
 

@@ -199,7 +199,7 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
 
     private IEnumerable<string> Standing(DrillView view) =>
         view
-            .Status.Nodes.Where(n => n.Name == options.Node && n.Standby == StandbyKind.Operator)
+            .Status.Nodes.Where(n => n.IsNamedBy(options.Node) && n.Standby == StandbyKind.Operator)
             .Select(n => $"{n.Name} is on standby; drcm node activate {ShellWords.Quoted(n.Name)} ends that.");
 
     private IEnumerable<string> Gone(DrillView view) =>

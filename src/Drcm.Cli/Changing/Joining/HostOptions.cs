@@ -16,7 +16,7 @@ internal sealed class HostOptions
 
     private readonly Option<string?> _address = new("--address")
     {
-        Description = "where other nodes reach it, if it has several addresses",
+        Description = "where other nodes reach it, if it has several addresses or is a witness behind NAT",
         HelpName = "IP",
     };
 
@@ -36,21 +36,27 @@ internal sealed class HostOptions
         new(Path.GetFullPath(parsed.GetRequiredValue(_config)), parsed.GetValue(_yes));
 
     /// <returns>Its address is empty if none was given.</returns>
-    /// <exception cref="ControlException">This host does not have the address.</exception>
+    /// <exception cref="ControlException">This host does not have the address, and is no witness.</exception>
     public NewNode Node(ParseResult parsed, bool isWitness)
     {
         var (host, address) = (new LinuxHost(), "");
         if (
             parsed.GetValue(_address) is { } given
-            && !(Addresses.TryNormalize(given, out address) && host.Addresses.Any(a => a.Address == address))
+            && !(Addresses.TryNormalize(given, out address) && (isWitness || IsHere(address)))
         )
         {
             throw new ControlException(
                 $"this host has no address {given}",
-                "give one that ip address lists, without its netmask",
+                "give one that ip address lists, without its netmask; a node that joins with --witness may give its "
+                    + "public address behind NAT",
                 ExitCodes.Usage
             );
         }
-        return new NewNode(parsed.GetValue(_name), host.Hostname, address, isWitness);
+        return new NewNode(parsed.GetValue(_name), host.Hostname, address, isWitness)
+        {
+            IsBehindNat = address.Length > 0 && !IsHere(address),
+        };
+
+        bool IsHere(string wanted) => host.Addresses.Any(a => a.Address == wanted);
     }
 }

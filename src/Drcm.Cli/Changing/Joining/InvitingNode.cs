@@ -14,6 +14,9 @@ internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
     /// <summary>The node may wait for the new daemon, and apply two files.</summary>
     public static readonly TimeSpan AnswerTimeout = GuestRequest.ArrivalTimeout + (3 * GuestWire.Timeout);
 
+    /// <summary>The shortest round trip of the newest request; null: unknown.</summary>
+    public RoundTrip? RoundTrip { get; private set; }
+
     /// <param name="node">If it has no address, it gets the one from which this host reaches the node.</param>
     /// <exception cref="ControlException">There is no answer.</exception>
     public async Task<GuestAnswer> AskAsync(GuestStep step, NewNode node, CancellationToken cancellationToken)
@@ -34,6 +37,7 @@ internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
             await using var tls = new SslStream(new NetworkStream(socket));
             await tls.AuthenticateAsClientAsync(Verifying(() => isOther = true), timeout.Token);
 
+            RoundTrip = RoundTripOf(socket);
             (what, remedy) = ("has not finished its answer", "repeat the command");
             timeout.CancelAfter(AnswerTimeout);
             if (node.Address.Length == 0)
@@ -60,6 +64,19 @@ internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
                 )
                 : new ControlException($"{endPoint} {what}{Cause(e)}", remedy, ExitCodes.Unavailable);
         }
+    }
+
+    /// <summary>Reads <c>tcpi_min_rtt</c> of TCP_INFO. The kernel measures it, so busy programs do not raise it.
+    /// </summary>
+    private static RoundTrip? RoundTripOf(Socket socket)
+    {
+        const int option = 11;
+        const int offset = 148;
+        Span<byte> info = stackalloc byte[offset + sizeof(int)];
+        if (socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, option, info) < info.Length)
+            return null;
+        var microseconds = BitConverter.ToInt32(info[offset..]);
+        return microseconds > 0 ? new RoundTrip(TimeSpan.FromMicroseconds(microseconds)) : null;
     }
 
     private static string Cause(Exception e) =>

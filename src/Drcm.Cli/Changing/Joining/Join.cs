@@ -30,8 +30,19 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
                 "install the release of the cluster",
                 ExitCodes.Failed
             );
+        if (node.IsBehindNat && !here.IsBehindNat && file.Local.BindToKeepAliveIp)
+        {
+            throw new ControlException(
+                $"this host has no address {node.Address}",
+                offer.IsListed
+                    ? $"if it is behind NAT, add behind_nat = 1 to {offer.Node} with drcm config edit on a node"
+                    : "if it is behind NAT, upgrade drcm on all nodes first",
+                ExitCodes.Usage
+            );
+        }
         if (offer.IsListed)
             NewHost.RequireNoCopies(offer.Node, file);
+        CheckRoundTrip(file.Definition!.Timing, here.IsVoter);
         host.Confirm("node join", file, ReplacedData.Of(file.Definition!, here, new LinuxHost()));
         host.Agreed = [.. ReplacedData.Databases(file.Definition!, here)];
         if (Stopwatch.GetElapsedTime(offeredAt).TotalMilliseconds > offer.RemainingMs)
@@ -55,6 +66,23 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
 
     private static ControlException Refused(GuestAnswer answer) =>
         new($"refused: {answer.Refusal}", "", ExitCodes.Failed);
+
+    /// <summary>Refuses a voter that the log could not reach, while the cluster can still change its timing.</summary>
+    private void CheckRoundTrip(TimingDefinition timing, bool isVoter)
+    {
+        if (inviting.RoundTrip is not { } trip || trip.Fits(timing))
+            return;
+        var what = $"round trip to the cluster takes {(long)trip.Time.TotalMilliseconds} ms";
+        if (isVoter && trip.IsTooLong(timing))
+        {
+            throw new ControlException(
+                $"the {what}, which is too long for its timing; nothing was changed",
+                $"{trip.Remedy(timing)}, and invite this host again",
+                ExitCodes.Unavailable
+            );
+        }
+        Console.Error.WriteLine($"The {what}, which is long for its timing; {trip.Remedy(timing)}.");
+    }
 
     private async Task<FileCopies> EnterAsync(JoinOffer offer, OwnNode own, CancellationToken cancellationToken)
     {

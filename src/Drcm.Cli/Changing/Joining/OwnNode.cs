@@ -5,6 +5,7 @@ using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Changing.Joining;
 
@@ -65,9 +66,14 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
     public async Task PrintSurvivalAsync(CancellationToken cancellationToken)
     {
         var definition = file.Definition!;
+        // The gateways of a pair are compared when it is armed, a moment after both nodes vote.
+        if (Arbitrators.AreGateways(definition))
+            _ = await UntilAsync(seen => seen.Cluster.Pair is not { MayGoAlone: false }, cancellationToken);
         var status = await NewHost.DaemonOf(file).StatusAsync(cancellationToken);
         var host = new LinuxHost();
-        var survival = Survival.On(host, definition);
+        var survival = status is { Cluster.Pair.HasTwoGateways: true, Survival: { } known }
+            ? known
+            : Survival.On(host, definition);
         string[] absent =
         [
             .. status
@@ -78,7 +84,9 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
         var condition = absent.Length > 0 ? $"With {string.Join(", ", absent)} up and voting, the" : "The";
         Print($"{condition} cluster survives:", survival.Survives);
         Print("It does not survive:", survival.StopsFor);
-        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrator)
+        if (DistanceFindings.OfGateways(status).FirstOrDefault() is { } warning)
+            Print("Warning:", [warning.Text]);
+        else if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrator)
             Print("Router:", [arbitrator]);
         if (survival.HelpsMost.Length > 0)
             Print("What helps most:", [survival.HelpsMost]);

@@ -16,7 +16,7 @@ internal static class ReplacedData
             yield return $"any data in {database.Cluster}, by a copy of {database.Id}; "
                 + "their server is stopped, and they are set aside";
         }
-        foreach (var ip in definition.Resources.OfType<IpAddressDefinition>())
+        foreach (var ip in definition.Resources.OfType<IpAddressDefinition>().SelectMany(row => row.Choices()))
         {
             var devices = ip.In(IpAddressDefinition.NetworksOf(host))?.Devices ?? [];
             foreach (var own in host.Addresses.Where(a => a.Address == ip.Address && devices.Contains(a.Interface)))

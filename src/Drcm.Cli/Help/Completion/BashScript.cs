@@ -12,6 +12,7 @@ internal static class BashScript
                 directories) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -d -- "$2") ;;
                 nodes | resources | agents) mapfile -t COMPREPLY < <(compgen -W "$(drcm completion "$1" 2>/dev/null)" -- "$2") ;;
                 names) mapfile -t COMPREPLY < <(compgen -W "$(drcm completion nodes 2>/dev/null) $(drcm completion resources 2>/dev/null)" -- "$2") ;;
+                places) mapfile -t COMPREPLY < <(compgen -W "$(drcm completion places 2>/dev/null)" -- "$2") ;;
                 words) mapfile -t COMPREPLY < <(compgen -W "$3" -- "$2") ;;
             esac
             # Readline replaces only the part after the last colon.

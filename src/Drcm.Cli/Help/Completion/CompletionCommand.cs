@@ -20,8 +20,13 @@ internal static class CompletionCommand
             Names("resources", "resources in cm.cfg, one on a line", cluster =>
                 cluster.Resources.Select(r => r.Id.ToString())
             ),
+            Names("places", "nodenames and sites in cm.cfg, one on a line", cluster =>
+                cluster.Nodes.Select(n => n.Id.Value).Concat(new Sites(cluster.Nodes).Names.Select(SiteWord))
+            ),
             Agents()
         );
+
+    private static string SiteWord(string name) => Sites.Prefix + name;
 
     private static Command Shell(string name, string description, Func<string> script)
     {

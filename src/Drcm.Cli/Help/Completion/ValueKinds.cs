@@ -10,6 +10,7 @@ internal enum ValueKind
     Node,
     Resource,
     NodeOrResource,
+    NodeOrSite,
     Agent,
 }
 
@@ -23,6 +24,7 @@ internal static class ValueKinds
             ("--resource", _) => ValueKind.Resource,
             ("--node", _) => ValueKind.Node,
             (_, "FILE" or "PATH") => ValueKind.File,
+            (_, "NODE|SITE" or "NODE|SITE|RESOURCE") => ValueKind.NodeOrSite,
             (_, "DIR") => ValueKind.Directory,
             _ => ValueKind.Free,
         };
@@ -32,6 +34,7 @@ internal static class ValueKinds
         {
             "FILE" => ValueKind.File,
             "NODE" => ValueKind.Node,
+            "NODE|SITE" => ValueKind.NodeOrSite,
             "RESOURCE" => ValueKind.Resource,
             "NAME" => ValueKind.NodeOrResource,
             "AGENT" => ValueKind.Agent,
@@ -51,6 +54,7 @@ internal static class ValueKinds
             ValueKind.Node => "nodes",
             ValueKind.Resource => "resources",
             ValueKind.NodeOrResource => "names",
+            ValueKind.NodeOrSite => "places",
             ValueKind.Agent => "agents",
             _ => "nothing",
         };

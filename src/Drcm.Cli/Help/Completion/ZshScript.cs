@@ -9,6 +9,7 @@ internal static class ZshScript
         _drcm_nodes() { local -a found; found=(${(f)"$(drcm completion nodes 2>/dev/null)"}); compadd -a found }
         _drcm_resources() { local -a found; found=(${(f)"$(drcm completion resources 2>/dev/null)"}); compadd -a found }
         _drcm_agents() { local -a found; found=(${(f)"$(drcm completion agents 2>/dev/null)"}); compadd -a found }
+        _drcm_places() { local -a found; found=(${(f)"$(drcm completion places 2>/dev/null)"}); compadd -a found }
         _drcm_names() { _drcm_nodes; _drcm_resources }
 
 
@@ -78,6 +79,7 @@ internal static class ZshScript
             ValueKind.Node => "_drcm_nodes",
             ValueKind.Resource => "_drcm_resources",
             ValueKind.NodeOrResource => "_drcm_names",
+            ValueKind.NodeOrSite => "_drcm_places",
             ValueKind.Agent => "_drcm_agents",
             _ => " ",
         };

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
@@ -54,14 +55,20 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
     private bool IsReady(DatabaseLine database, CopyLine replica) =>
         replica.Node == database.Primary
         || replica.IsAwaited
-        || (replica is { Copied: null, DelayMs: not null } && (replica.IsRemote || HasTooFewReplicas(database)));
+        || (
+            replica is { Copied: null, DelayMs: not null }
+            && (replica.IsRemote || replica.IsNeighbour || HasTooFewReplicas(database))
+        );
 
     /// <summary>Whether commits wait, and fewer replicas have answered than <c>sync_copies</c> demands. Then no replica
     /// becomes synchronous before the unreachable nodes return.</summary>
     private bool HasTooFewReplicas(DatabaseLine database) =>
         database.WhyCommitsWait is not null
-        && database.Copies.Count(c => !c.IsRemote && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent))
-            < database.SyncCopies;
+        && database.Copies.Count(c =>
+            !c.IsRemote
+            && !(c.IsNeighbour && database.Sync == SyncMode.Sites)
+            && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent)
+        ) < database.SyncCopies;
 
     private void PrintState(DatabaseLine database, CopyLine replica)
     {

@@ -82,8 +82,7 @@ internal static class PostgresPage
     }
 
     private static string SyncSettings(DatabaseLine line) =>
-        $"sync = {(line.Sync == SyncMode.Always ? "always" : "available")}"
-        + $"{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
+        $"sync = {line.Sync.Word()}" + $"{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
 
     private static TableModel Copies(DatabaseLine line) =>
         new(

@@ -80,7 +80,7 @@ internal static class StatusTables
         (pair.IsAlone, pair.MayGoAlone) switch
         {
             (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
-            (true, _) when pair.Arbitrators.Length == 0 =>
+            (true, _) when pair.Arbitrators.Length == 0 || pair.IgnoresGateways =>
                 $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the "
                     + "other node is back",
             (_, true) when pair.Arbitrators.Length == 0 =>
@@ -88,6 +88,7 @@ internal static class StatusTables
             (true, _) =>
                 $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; "
                     + "it must not fail before the other node is back",
+            (_, true) when pair.IgnoresGateways => "no host may fail: the nodes share no default gateway",
             (_, true) when pair.LacksRouter =>
                 "no host may fail: this one has no default gateway to ask; set arbitration_ip, or add a witness",
             (_, true) => $"one host may fail: the surviving node continues alone while it reaches {pair.Arbitrators}",
@@ -111,10 +112,10 @@ internal static class StatusTables
         path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "";
 
     public static TableModel Nodes(ClusterStatus status, bool isVerbose) =>
-        new(
-            ["NODE", "HOSTNAME", "ADDRESS", "STATUS", "ROLE", "HEARD", "VERSION", "SINCE", "WHY"],
+        new TableModel(
+            ["NODE", "SITE", "HOSTNAME", "ADDRESS", "STATUS", "ROLE", "HEARD", "VERSION", "SINCE", "WHY"],
             [.. status.Nodes.Select(n => NodeRow(isVerbose || !IsWell(n) ? n : n with { Reason = "" }, status))]
-        );
+        ).WithoutEmpty("SITE");
 
     /// <param name="isVerbose">False: a resource that runs at home has no reason.</param>
     public static TableModel Resources(ClusterStatus status, bool isVerbose) =>
@@ -229,6 +230,7 @@ internal static class StatusTables
     private static Cell[] NodeRow(NodeLine node, ClusterStatus status) =>
         [
             node.Name,
+            node.Site ?? (status.Nodes.Any(other => other.Site is not null) ? "-" : ""),
             node.Hostname,
             node.Address,
             NodeWord(node),

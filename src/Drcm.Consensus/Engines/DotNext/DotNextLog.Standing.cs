@@ -10,8 +10,11 @@ public sealed partial class DotNextLog
 
     private readonly ChangeSignal _standingChanged = new();
     private volatile bool _isResigning;
+    private volatile bool _standsLast;
 
     private bool StandsBy => Trouble is not null || _isResigning;
+
+    public void StandLast(bool isLast) => _standsLast = isLast;
 
     /// <inheritdoc/>
     /// <remarks>A leader that only steps down would be elected again, because its own timer starts first. So it still
@@ -49,7 +52,8 @@ public sealed partial class DotNextLog
         var silent = _engine!.Leader is { IsRemote: true } leader ? (IPEndPoint)leader.EndPoint : null;
         var members = _members!.InForce.List;
         var turn = _options.TurnOf(silent is null ? members : members.Without(silent));
-        await Task.Delay(_options.TurnLength(members) * (turn + 1), _stop.Token)
+        var othersFirst = _standsLast ? _options.Times.Upper * 2 : TimeSpan.Zero;
+        await Task.Delay(othersFirst + (_options.TurnLength(members) * (turn + 1)), _stop.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (silent is not null && silent.Equals(_engine.Leader?.EndPoint))
         {

@@ -26,11 +26,12 @@ internal static class StatusReport
     )
     {
         var definition = seen.State.Definition ?? identity.Definition;
-        var asksGateway = Arbitrators.AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty;
+        var asksGateway = Arbitrators.AreGateways(definition);
         var daemon = new DaemonFacts(identity.Id, definition, TimeProvider.System.GetUtcNow(), leadership.Leader)
         {
             Version = ProductVersion.Text,
             ShortVersion = ProductVersion.Short,
+            StartTiming = identity.Places.Timing,
             Term = leadership.Term,
             LeaderChanges = leaderChanges,
             SpoolDir = identity.Local.SpoolDir,

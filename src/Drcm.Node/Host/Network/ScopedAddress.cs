@@ -9,10 +9,11 @@ internal readonly record struct ScopedAddress(IPAddress Address, string Zone)
 {
     public static implicit operator ScopedAddress(IPAddress address) => new(address, "");
 
-    /// <summary>The address of a row in the form of <see cref="InterfaceAddress.Scoped"/>: a link-local address once
+    /// <summary>The addresses of a row in the form of <see cref="InterfaceAddress.Scoped"/>: a link-local address once
     /// for each interface of the row.</summary>
     public static ImmutableArray<ScopedAddress> Of(IpAddressDefinition ip) =>
-        !IPAddress.TryParse(ip.Address, out var address) ? []
+        ip.HasSeveral ? [.. ip.Choices().SelectMany(one => Of(one))]
+        : !IPAddress.TryParse(ip.Address, out var address) ? []
         : address.IsIPv6LinkLocal ? OnEach(address, ip)
         : [address];
 

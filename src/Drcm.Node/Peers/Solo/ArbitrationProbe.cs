@@ -44,6 +44,16 @@ internal sealed class ArbitrationProbe : IDisposable
             TaskScheduler.Default
         );
 
+    /// <summary>The default gateways that a sample would ask, without the zones of link-local addresses, which differ
+    /// between hosts.</summary>
+    public ImmutableArray<string> GatewaysFor(SampleQuestion question)
+    {
+        if (!question.Arbitrators.IsEmpty)
+            return [];
+        lock (_lock)
+            return [.. _gateways.Current.Except(question.Cluster).Select(a => a.ToString().Split('%')[0])];
+    }
+
     internal SampleAnswer Ask(SampleQuestion question, CancellationToken cancellationToken)
     {
         lock (_lock)

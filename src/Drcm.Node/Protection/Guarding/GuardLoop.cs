@@ -181,9 +181,12 @@ internal sealed unsafe class GuardLoop : IDisposable
 
     private void Tell(TimeSpan late)
     {
+        var isGone = true;
         for (var i = 0; i < _table.Count; i++)
         {
-            if (_isSaid[i] || !_core.IsGone(i))
+            // A row with several addresses is reported once, when all of them are gone.
+            isGone = _core.IsGone(i) && (isGone || !_table.IsFurther(i));
+            if (_isSaid[i] || !isGone || _table.IsFurther(i + 1))
                 continue;
             _isSaid[i] = true;
             _memory.Header->ReleasedCount++;

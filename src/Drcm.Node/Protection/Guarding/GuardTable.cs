@@ -63,6 +63,13 @@ internal sealed unsafe class GuardTable : IDisposable
 
     public ref Entry this[int place] => ref _entries[place];
 
+    /// <summary>Whether the entry at this place is a further address of the resource before it.</summary>
+    public bool IsFurther(int place) =>
+        place > 0 && place < Count && _entries[place].AddressLength > 0 && Name(place).SequenceEqual(Name(place - 1));
+
+    private ReadOnlySpan<byte> Name(int place) =>
+        MemoryMarshal.CreateReadOnlySpanFromNullTerminated(_entries[place].Resource);
+
     /// <summary>Copies the newest table. Returns false if the table was rewritten in the meantime; the caller then
     /// tries again.</summary>
     public bool TryLoad(GuardMemory memory, long number)

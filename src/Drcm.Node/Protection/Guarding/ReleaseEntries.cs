@@ -51,6 +51,9 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
                         : null,
                 }
             );
+            // An entry has one address. The guard removes all of a row, so it need not know which one was added.
+            foreach (var further in definition.HeldAddresses.Skip(1))
+                entries.Add(entries[^1] with { Address = Bytes(further) });
         }
         foreach (var gone in _known.Keys.Except(entries.Select(e => e.Resource)).ToArray())
             _known.Remove(gone);
@@ -63,7 +66,7 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
     {
         var entry = new ReleaseEntry(definition.Id, [])
         {
-            Address = Bytes(definition.HeldAddress),
+            Address = definition.HeldAddresses is [var first, ..] ? Bytes(first) : [],
             Interfaces = definition.HeldOn,
             Files = definition.HeldFiles,
         };

@@ -168,6 +168,15 @@ internal sealed class AddressHolder
     private static ProbeResult ProbeIn(AddressTurn turn, IpAddressDefinition ip)
     {
         InterfaceAddress[] places = [.. turn.Of(ip)];
+        if (ip.HasSeveral && ip.In(turn.All.Select(a => a.Network)) is { } taken)
+        {
+            var wanted = IPAddress.Parse(taken.Address);
+            if (Array.FindAll(places, a => !a.Address.Equals(wanted)) is [var other, ..])
+                return new ProbeResult(
+                    ProbeState.Unknown,
+                    $"{other.Address} is on {other.Interface}, but the address for this host is {wanted}"
+                );
+        }
         InterfaceAddress[] named = Array.FindAll(places, a => turn.IsNamed(ip, a));
         return named.Length == 0 && places.Length > 0 && ip.Devices.Any(d => turn.Link(d) is not null)
             ? new ProbeResult(
@@ -195,6 +204,9 @@ internal sealed class AddressHolder
             return ip;
         }
     }
+
+    /// <summary>The address that a row has, or has just lost, on this host.</summary>
+    public string AddressOf(IpAddressDefinition ip) => _found.GetValueOrDefault(ip.Id, ip).Address;
 
     /// <summary>Whether an address of this host is the floating one of the row. Otherwise it belongs to the
     /// host.</summary>
@@ -244,7 +256,7 @@ internal sealed class AddressHolder
                 var row = rows[address].First().Row.In([own.Network]);
                 if (row is null || AddressPlace.Of(turn.Link, row, out _, out _) is not { } place)
                     continue;
-                if (place.Link != address.Link)
+                if (place.Link != address.Link || !place.Address.Equals(address.Address))
                     continue;
                 Remove(turn, address, _ => { });
                 turn.Change(AddressChange.Add(place, LifetimeOf(place.Scoped, rest)), _ => { });
@@ -268,7 +280,9 @@ internal sealed class AddressHolder
         if (place is { } found)
             Secondaries.Keep(link!.Name, found.Address);
         var isAsked =
-            place is { } there && link is { IsLoopback: false } && !turn.Of(ip).Any(a => a.Link == there.Link);
+            place is { } there
+            && link is { IsLoopback: false }
+            && !turn.Of(ip).Any(a => a.Link == there.Link && a.Address.Equals(there.Address));
         var answer = isAsked ? AnswerAsync(link!, place!.Value, cancellationToken) : Task.FromResult<byte[]?>(null);
         return () => (place, answer, problem);
     }
@@ -292,9 +306,10 @@ internal sealed class AddressHolder
         var isHere = false;
         foreach (var held in turn.Of(ip))
         {
-            // An earlier run left the address on another interface of the row, or with another prefix length. The
-            // kernel would answer on both.
-            if (held.Link != place.Link || held.IsDuplicate || held.PrefixLength != place.PrefixLength)
+            // An earlier run left another address of the row, or this one on another interface or with another prefix
+            // length. The kernel would answer for both.
+            var isSame = held.Address.Equals(place.Address) && held.PrefixLength == place.PrefixLength;
+            if (!isSame || held.Link != place.Link || held.IsDuplicate)
                 Remove(turn, held, _ => { });
             else
                 isHere = true;

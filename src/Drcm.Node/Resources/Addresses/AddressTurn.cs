@@ -23,18 +23,18 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
     public IEnumerable<InterfaceAddress> Of(IPAddress address) =>
         (_byAddress ??= All.ToLookup(a => a.Address))[address];
 
-    /// <summary>Where the host has the address of a row on an interface of the row, whatever that is called now. An
+    /// <summary>Where the host has an address of a row on an interface of the row, whatever that is called now. An
     /// equal address on another interface belongs to the host.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public IEnumerable<InterfaceAddress> Of(IpAddressDefinition ip) =>
-        IPAddress.TryParse(ip.Address, out var address)
-            ? Of(address).Where(a => IsNamed(ip, a) || linksOf(ip).Contains(a.Link))
-            : [];
+        ip
+            .HeldAddresses.SelectMany(text => IPAddress.TryParse(text, out var address) ? Of(address) : [])
+            .Where(a => IsNamed(ip, a) || linksOf(ip).Contains(a.Link));
 
     /// <summary>Whether the interface has one of the row's names now, or the network of a row without any.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public bool IsNamed(IpAddressDefinition ip, InterfaceAddress address) =>
-        (ip.IsAuto ? ip.In(All.Select(a => a.Network)) : ip)?.Devices.Any(d => Link(d)?.Index == address.Link) == true;
+        ip.ChoicesIn(All.Select(a => a.Network)).Any(row => row.Devices.Any(d => Link(d)?.Index == address.Link));
 
     /// <summary>Null: there is no interface of that name.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>

@@ -37,8 +37,12 @@ internal sealed class AddressWork(
             : new WorkStep(await holder.StopAsync(ip));
     }
 
-    public override async Task<string?> AnnounceAsync(CancellationToken cancellationToken) =>
-        (await announcer.AnnounceAsync(ip, cancellationToken)).Warning;
+    /// <summary>The announcer skips those addresses of the row that are not on this host.</summary>
+    public override async Task<string?> AnnounceAsync(CancellationToken cancellationToken)
+    {
+        var results = await Task.WhenAll(ip.Choices().Select(one => announcer.AnnounceAsync(one, cancellationToken)));
+        return results.Select(result => result.Warning).FirstOrDefault(warning => warning is not null);
+    }
 
     /// <summary>An address that was removed and is back must be announced to the neighbours again. A custom script may
     /// have removed it itself, so only the built-in script is judged by this.</summary>
@@ -51,7 +55,7 @@ internal sealed class AddressWork(
         if (isAbsent)
             device ??= ip.Devices.FirstOrDefault();
         return device is not null && (isAbsent || (seen.State == ProbeState.Active && BuiltInScript.Is(ip)))
-            ? $"{ip.Address} was removed from {device}, not by drcm{NetworkPrograms.Hint(device)}"
+            ? $"{holder.AddressOf(ip)} was removed from {device}, not by drcm{NetworkPrograms.Hint(device)}"
             : null;
     }
 }

@@ -335,7 +335,8 @@ internal sealed class FloatingAddresses : IDisposable
             _interfaces.Record(_listed.All.Select(ip => ip.Row));
             _interfaces.Record(
                 from ip in _listed.All.Where(ip => ip.Row.IsAuto)
-                from device in ip.Row.In(all.Select(a => a.Network))?.Devices ?? []
+                from placed in ip.Row.ChoicesIn(all.Select(a => a.Network))
+                from device in placed.Devices
                 select (ip.Row, NetlinkAddresses.IndexOf(device))
             );
             var own = new Dictionary<IPAddress, string>();
@@ -361,7 +362,7 @@ internal sealed class FloatingAddresses : IDisposable
             if (isSame)
                 return;
         }
-        OwnAddressesSeen?.Invoke(reports.ToImmutable());
+        OwnAddressesSeen?.Invoke([.. reports.DistinctBy(report => report.Address)]);
     }
 
     private static string OwnOfHost(IpAddressDefinition row, InterfaceAddress own) =>
@@ -416,14 +417,16 @@ internal sealed class FloatingAddresses : IDisposable
             _announcer.AnnounceOnce(address);
     }
 
-    /// <summary>Rows by their address. Rows with <c>probe=script</c> are left out, because only their script knows what
-    /// the address is.</summary>
+    /// <summary>Rows by each of their addresses. Rows with <c>probe=script</c> are left out, because only their script
+    /// knows what the address is.</summary>
     private sealed class Rows(IEnumerable<IpAddressDefinition> rows)
     {
         private readonly ILookup<IPAddress, IpAddressDefinition> _byAddress = rows.Where(ip =>
-                ip.Probe == ProbeKind.BuiltIn && ip.BareInterface != Loopback && IPAddress.TryParse(ip.Address, out _)
+                ip.Probe == ProbeKind.BuiltIn && ip.BareInterface != Loopback
             )
-            .ToLookup(ip => IPAddress.Parse(ip.Address));
+            .SelectMany(ip => ip.HeldAddresses, (ip, text) => (Text: text, Row: ip))
+            .Where(one => IPAddress.TryParse(one.Text, out _))
+            .ToLookup(one => IPAddress.Parse(one.Text), one => one.Row);
 
         public static Rows None { get; } = new([]);
 

@@ -11,15 +11,15 @@ internal static class IpAddressProbe
     /// <param name="places">The interfaces of the row that have the address.</param>
     internal static ProbeResult Of(IpAddressDefinition resource, IEnumerable<InterfaceAddress> places)
     {
-        if (!IPAddress.TryParse(resource.Address, out var address))
+        if (!resource.HasSeveral && !IPAddress.TryParse(resource.Address, out _))
             return new ProbeResult(ProbeState.Unknown, $"{resource.Address} is not an IP address");
         foreach (var here in places)
         {
             return here.IsDuplicate
-                ? new ProbeResult(ProbeState.Unknown, $"{address} on {here.Interface} is used by another host too")
-                : new ProbeResult(ProbeState.Active, $"{address}/{here.PrefixLength} is on {here.Interface}");
+                ? new ProbeResult(ProbeState.Unknown, $"{here.Address} on {here.Interface} is used by another host too")
+                : new ProbeResult(ProbeState.Active, $"{here.Address}/{here.PrefixLength} is on {here.Interface}");
         }
         var place = resource.IsAuto ? "this host" : resource.BareInterface;
-        return new ProbeResult(ProbeState.Absent, $"{address} is not on {place}");
+        return new ProbeResult(ProbeState.Absent, $"{resource.Address} is not on {place}");
     }
 }

@@ -83,7 +83,7 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
             );
 
         static IEnumerable<IpAddressDefinition> AddressesIn(ClusterDefinition? definition) =>
-            definition?.Resources.OfType<IpAddressDefinition>() ?? [];
+            definition?.Resources.OfType<IpAddressDefinition>().SelectMany(row => row.Choices()) ?? [];
     }
 
     /// <summary>Only those that change, because options of the daemon may override the others.</summary>

@@ -70,7 +70,7 @@ internal sealed class RunningDatabase
                 Line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == Primary)) && copy?.IsRemote != true;
             var follows =
                 copy is { Role: ReplicaRole.Standby, DelayMs: not null }
-                && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
+                && (!wasAwaited || ((copy.IsAwaited || copy.IsNeighbour) && line!.IsListInForce));
             // With failback, the primary may have returned already.
             return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";
         });

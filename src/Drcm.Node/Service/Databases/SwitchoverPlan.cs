@@ -18,10 +18,14 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
 
     private string Slot => $"{database.Slot}";
 
-    /// <summary>The nodes to try, in order. Replicas that differ from the primary come last.</summary>
+    /// <summary>The nodes to try, first those at the primary's site. Replicas that differ come last.</summary>
     private IEnumerable<string> Candidates =>
         target is null
-            ? Line.Copies.Where(c => c.Node != database.Primary).OrderBy(c => c.Note.Length > 0).Select(c => c.Node)
+            ? Line
+                .Copies.Where(c => c.Node != database.Primary)
+                .OrderBy(c => c.Note.Length > 0)
+                .ThenBy(c => !c.IsNeighbour)
+                .Select(c => c.Node)
             : [target];
 
     public async IAsyncEnumerable<JobStep> StepsAsync()

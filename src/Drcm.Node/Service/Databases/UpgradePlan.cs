@@ -79,7 +79,7 @@ internal sealed class UpgradePlan : IJobPlan
                 : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays "
                     + "as the way back. "
                     + (
-                        _row.Sync == SyncMode.Always
+                        _row.IsStrict
                             ? "Commits wait for the copies."
                             : $"Until the first copy is complete, only {_primary} has new rows."
                     ),

@@ -3,6 +3,7 @@ using Drcm.Node.Host.Clock;
 using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
@@ -72,12 +73,12 @@ internal sealed class ForecastRoute(INodeView view)
         }
         if (status is null)
             return (StatusCodes.Status503ServiceUnavailable, NodeHealth.Hung.Reasons[0], "see the log of drcmd");
-        if (fail + standby is { Length: > 0 } node && status.Nodes.All(n => n.Name != node))
+        if (fail + standby is { Length: > 0 } node && !status.Nodes.Any(n => n.IsNamedBy(node)))
         {
             return (
                 StatusCodes.Status400BadRequest,
-                $"the cluster has no node {node}",
-                Nearest.Remedy(node, [.. status.Nodes.Select(n => n.Name)])
+                $"the cluster has no {NamedNodes.Described(node)}",
+                NamedNodes.Remedy(node, status.Nodes.Select(n => n.Name), status.Nodes.Select(n => n.Site))
             );
         }
         return status.Slots.Length <= SlotsMax
@@ -123,7 +124,7 @@ internal sealed class ForecastRoute(INodeView view)
             return null;
         var forecast = new Forecast(state, PredictedView.Of(state, file.At), file.ToTimes());
         var json = JsonSerializer.Serialize(
-            ForecastAnswer.Of(forecast.After(Of(asked))),
+            ForecastAnswer.Of(forecast.After(Of(asked, state))),
             ControlJson.Default.ForecastAnswer
         );
         _next = began + ((MonotonicClock.Now - began) * Spacing);
@@ -139,8 +140,8 @@ internal sealed class ForecastRoute(INodeView view)
 
     /// <summary>Without a question, nothing happens from outside: a node without a name is no node of the
     /// cluster.</summary>
-    private static WhatIf Of(Question asked) =>
-        asked.Fail.Length > 0 ? new WhatIf.NodeLost(new NodeId(asked.Fail))
+    private static WhatIf Of(Question asked, ClusterState state) =>
+        asked.Fail.Length > 0 ? new WhatIf.NodesLost(NamedNodes.Of(state, asked.Fail))
         : asked.Standby.Length > 0 ? new WhatIf.Commanded(new SetStandby(new NodeId(asked.Standby)))
         : new WhatIf.NodeBack(new NodeId(""));
 

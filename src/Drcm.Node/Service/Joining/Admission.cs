@@ -160,6 +160,7 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
                 throw new JoinRefusedException(
                     $"{identity.Id} cannot reach the new daemon at {endPoint}: {e.Message}; "
                         + $"open TCP port {endPoint.Port} between all nodes"
+                        + (plan.Node.IsWitness ? ". Behind NAT, give the public address with --address" : "")
                 );
             }
         }

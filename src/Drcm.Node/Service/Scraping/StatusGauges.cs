@@ -30,6 +30,12 @@ internal static class StatusGauges
             "",
             "0: down, 1: not up yet, 2: on standby, 3: in maintenance, 4: up."
         );
+        meter.CreateObservableGauge(
+            "drcm_node_site_info",
+            () => NodeSites(source.Newest?.Status),
+            "",
+            "Always 1. The labels name the site of each node that has one."
+        );
     }
 
     public static void AddSlots(Meter meter, IFigures source) =>
@@ -52,6 +58,13 @@ internal static class StatusGauges
             : from node in status.Nodes
             where node.IsActive
             select new Measurement<int>((int)StateValues.Of(status, node), Label("node", node.Name));
+
+    private static IEnumerable<Measurement<int>> NodeSites(ClusterStatus? status) =>
+        status is null
+            ? []
+            : from node in status.Nodes
+            where node is { IsActive: true, Site: not null }
+            select new Measurement<int>(1, Label("node", node.Name), Label("site", node.Site!));
 
     private static IEnumerable<Measurement<int>> Slots(ClusterStatus? status) =>
         status is null

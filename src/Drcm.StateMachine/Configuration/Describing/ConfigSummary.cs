@@ -67,6 +67,8 @@ public sealed record ConfigSummary
     /// <summary>How many replicas of each database have to confirm a commit.</summary>
     public required ImmutableArray<(ResourceId Database, int Count)> SyncCopies { get; init; }
 
+    public ImmutableArray<SiteLoss> SiteLosses { get; init; } = [];
+
     /// <summary>Voters that may be lost while the others still form a majority.</summary>
     public int LossesSurvived => (Voters.Length - 1) / 2;
 
@@ -114,6 +116,7 @@ public sealed record ConfigSummary
                     .Where(b => b.Item2 > TimeSpan.Zero),
             ],
             Groups = definition.Groups,
+            SiteLosses = SiteLoss.Of(definition),
             Databases = [.. DatabasePromise.Of(definition)],
             SyncCopies = [.. definition.Resources.OfType<DatabaseDefinition>().Select(d => (d.Id, d.SyncCopies))],
             Fenced = doAgentsEndHosts
@@ -290,7 +293,8 @@ public sealed record ConfigSummary
             (_, true) => ", witness",
             _ => node.IsVoter ? "" : ", no voter",
         };
-        return $"{node.Id} ({node.Hostname}, {string.Join(" ", node.KeepAliveAddresses)}{role})";
+        var site = node.Site.Length > 0 ? $", site {node.Site}" : "";
+        return $"{node.Id} ({node.Hostname}, {string.Join(" ", node.KeepAliveAddresses)}{site}{role})";
     }
 
     private static string List<T>(ImmutableArray<T> items, string none) =>

@@ -157,6 +157,10 @@ public static class DefinitionChanges
             if (before is not null && !before.KeepAliveAddresses.SequenceEqual(node.KeepAliveAddresses))
                 yield return $"~ node {node.Id}: keep_alive_ip {string.Join(", ", before.KeepAliveAddresses)} -> "
                     + $"{string.Join(", ", node.KeepAliveAddresses)}";
+            if (before is not null && before.Site != node.Site)
+                yield return $"~ node {node.Id}: {(node.Site.Length > 0 ? $"site = {node.Site}" : "no site")}";
+            if (before is not null && before.IsBehindNat != node.IsBehindNat)
+                yield return $"~ node {node.Id}: behind_nat = {(node.IsBehindNat ? 1 : 0)}, once its drcmd restarts";
             if (before is not null && before.Hostname != node.Hostname)
                 yield return $"~ node {node.Id}: hostname {before.Hostname} -> {node.Hostname}";
         }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Drcm.StateMachine.Configuration.Describing;
 
 /// <summary>A host that is to become a node, and its lines in cm.cfg.</summary>
@@ -7,6 +9,10 @@ public sealed record NewNode(string? Name, string Hostname, string Address, bool
 {
     /// <summary>Limit of DNS.</summary>
     private const int HostnameCharsMax = 253;
+
+    /// <inheritdoc cref="NodeDefinition.IsBehindNat"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsBehindNat { get; init; }
 
     public NodeId Id() => new(Name ?? Hostname.Split('.')[0]);
 
@@ -43,7 +49,8 @@ public sealed record NewNode(string? Name, string Hostname, string Address, bool
         file = LineEnds.Plain(file);
         var section =
             $"{(file.EndsWith('\n') ? "" : "\n")}\n[CM_NODE]\nnodename = {Id()}\nhostname = {Hostname}\n"
-            + $"keep_alive_ip = {Address}\n{(IsWitness ? "witness = 1\n" : "")}";
+            + $"keep_alive_ip = {Address}\n{(IsWitness ? "witness = 1\n" : "")}"
+            + (IsBehindNat ? "behind_nat = 1\n" : "");
         return file + (file.Contains("\r\n", StringComparison.Ordinal) ? section.ReplaceLineEndings("\r\n") : section);
     }
 

@@ -13,6 +13,24 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
 
     public static Survival Of(ConfigSummary summary)
     {
+        var (hosts, sites) = (OfHosts(summary), summary.SiteLosses);
+        return new(
+            [
+                .. hosts.Survives,
+                .. sites.Where(loss => loss.Gaps.IsEmpty).Select(loss => $"the loss of the site {loss.Site}"),
+            ],
+            [
+                .. hosts.StopsFor,
+                .. sites.SelectMany(loss => loss.Gaps, (loss, gap) => $"the loss of the site {loss.Site}: {gap.What}"),
+            ],
+            sites
+                .SelectMany(loss => loss.Gaps, (_, gap) => gap.Remedy)
+                .FirstOrDefault(remedy => remedy.Length > 0, hosts.HelpsMost)
+        );
+    }
+
+    private static Survival OfHosts(ConfigSummary summary)
+    {
         var held = summary.Exclusive.IsEmpty ? "resources" : "exclusive resources";
         return summary.Voters.Length switch
         {
@@ -116,7 +134,8 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
                 .. summary
                     .SyncCopies.Where(d => d.Count < losses)
                     .Select(d =>
-                        $"the loss of the primary of {d.Database} together with {d.Count} of its replicas: it stays "
+                        $"the loss of the primary of {d.Database} together with {d.Count} of its "
+                        + $"{(summary.SiteLosses.IsEmpty ? "" : "synchronous ")}replicas: it stays "
                         + $"down, because only they may have the newest rows (sync_copies={d.Count})"
                     ),
                 .. Unbounded(summary)

@@ -6,6 +6,15 @@ public static class Arbitrators
 {
     public static bool AreAsked(ClusterDefinition definition) => definition is { IsPair: true, GoesAlone: true };
 
+    /// <summary>Whether the file leaves the choice to the default gateways.</summary>
+    public static bool AreGateways(ClusterDefinition definition) =>
+        AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty;
+
+    /// <summary>Whether those gateways are at two sites. They are then two machines, even with one address.</summary>
+    public static bool AreAtTwoSites(ClusterDefinition definition) =>
+        AreGateways(definition)
+        && definition.Nodes.Where(n => n.IsVoter).Select(n => n.Site).Distinct(StringComparer.Ordinal).Count() == 2;
+
     /// <summary>The arbitrators that a node on this host asks, for people; empty: the cluster needs none.</summary>
     public static string Words(ClusterDefinition definition, IHostFacts host)
     {
@@ -13,6 +22,11 @@ public static class Arbitrators
             return "";
         if (!definition.ArbitrationAddresses.IsEmpty)
             return $"{string.Join(", ", definition.ArbitrationAddresses)} (arbitration_ip)";
+        if (AreAtTwoSites(definition))
+        {
+            return "none: arbitration_ip is not set, and the nodes are at different sites. Only a pair that an earlier "
+                + "release has formed still asks its default gateways";
+        }
         var outside = Gateways(host).Where(g => !definition.OwnAddresses.Contains(g.Address)).ToArray();
         return outside.Length == 0
             ? "none: arbitration_ip is not set, and this host has no default gateway outside of the cluster"
@@ -22,9 +36,8 @@ public static class Arbitrators
 
     /// <summary>Whether a node on this host would have nobody to ask, and so never continue alone.</summary>
     public static bool AreMissing(ClusterDefinition definition, IHostFacts host) =>
-        AreAsked(definition)
-        && definition.ArbitrationAddresses.IsEmpty
-        && Gateways(host).All(g => definition.OwnAddresses.Contains(g.Address));
+        AreAtTwoSites(definition)
+        || (AreGateways(definition) && Gateways(host).All(g => definition.OwnAddresses.Contains(g.Address)));
 
     /// <summary>Warns of settings that make arbitration less reliable than it looks.</summary>
     public static IEnumerable<Diagnostic> Check(ClusterDefinition definition, IHostFacts host) =>

@@ -53,6 +53,7 @@ internal static class CheckedHost
                 .InOrder.Where(s => s.Unit.Checks.Contains(check.Nickname))
                 .Select(s => s.Resource)
                 .OfType<IpAddressDefinition>()
+                .SelectMany(row => row.Choices())
                 .FirstOrDefault(ip => Addresses.TryNormalize(ip.Address, out var own) && own == address);
     }
 

@@ -52,12 +52,7 @@ public sealed record ClusterDefinition
     public IEnumerable<string> OwnAddresses =>
         Nodes
             .SelectMany(n => n.KeepAliveAddresses)
-            .Concat(
-                Resources
-                    .OfType<IpAddressDefinition>()
-                    .Select(r => Addresses.TryNormalize(r.Address, out var a) ? a : "")
-                    .Where(a => a.Length > 0)
-            );
+            .Concat(Resources.OfType<IpAddressDefinition>().SelectMany(r => r.NormalAddresses));
 
     /// <summary>The nodes in file order, which decides between backup nodes (docs/internals/architecture.md, Resources
     /// and slots).</summary>
@@ -176,6 +171,13 @@ public sealed record NodeDefinition
     /// <summary>True if the node counts for quorum. The reader applies the rules of docs/internals/architecture.md,
     /// Voters.</summary>
     public required bool IsVoter { get; init; }
+
+    /// <summary><c>site</c>: nodes with the same one can be lost together. Empty: the node is a site of its own.
+    /// </summary>
+    public string Site { get; init; } = "";
+
+    /// <summary><c>behind_nat</c>: its <c>keep_alive_ip</c> is a public address that its host does not have.</summary>
+    public bool IsBehindNat { get; init; }
 
     public bool KeepServices { get; init; }
 

@@ -38,9 +38,12 @@ internal static class DatabasePromise
             : OfSync(database, nodes.Length) + Takeover(definition);
 
     private static string OfSync(DatabaseDefinition database, int nodes) =>
-        database.SyncCopies == 1
-            ? OfOne(database.Sync, nodes == 2 ? "the replica is" : "all replicas are")
-            : OfMany(database);
+        database.Sync == SyncMode.Sites
+            ? "sync = sites: each acknowledged row is at two sites; while too few replicas at "
+                + "other sites are up, "
+                + "commits wait"
+        : database.SyncCopies == 1 ? OfOne(database.Sync, nodes == 2 ? "the replica is" : "all replicas are")
+        : OfMany(database);
 
     private static string OfOne(SyncMode sync, string others) =>
         sync == SyncMode.Always
@@ -50,7 +53,7 @@ internal static class DatabasePromise
                 + "and their rows are on one disk only";
 
     private static string OfMany(DatabaseDefinition database) =>
-        $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on "
+        $"sync = {database.Sync.Word()}: each acknowledged row is on "
         + $"{database.SyncCopies + 1} hosts; "
         + $"while fewer than {database.SyncCopies} replicas are up, "
         + $"commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";

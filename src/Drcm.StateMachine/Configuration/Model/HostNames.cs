@@ -97,6 +97,7 @@ internal static class HostNames
         from address in here.KeepAliveAddresses
         where
             !host.Addresses.IsEmpty
+            && !here.IsBehindNat
             && !IPAddress.IsLoopback(IPAddress.Parse(address))
             && !host.Addresses.Any(a => a.Address == address)
             && UnusableAddress.Reason(address) is null

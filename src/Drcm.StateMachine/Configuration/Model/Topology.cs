@@ -22,6 +22,7 @@ public sealed class Topology
     private Topology(ClusterDefinition definition)
     {
         Definition = definition;
+        Sites = new Sites(definition.Nodes);
         Resources = definition.Resources.DistinctBy(r => r.Id).ToImmutableSortedDictionary(r => r.Id, r => r);
         Nodes = definition.Nodes.DistinctBy(n => n.Id).ToImmutableSortedDictionary(n => n.Id, n => n);
         WantedVoters = [.. definition.Nodes.Where(n => n.IsVoter).Select(n => n.Id)];
@@ -56,6 +57,8 @@ public sealed class Topology
     }
 
     public ClusterDefinition Definition { get; }
+
+    public Sites Sites { get; }
 
     public ImmutableSortedDictionary<NodeId, NodeDefinition> Nodes { get; }
 

@@ -11,16 +11,19 @@ public static class AddressCount
     /// are no addresses.</summary>
     public static (NodeId Node, int Count)? Most(IEnumerable<NodeDefinition> nodes) =>
         nodes
-            .Select(n => ((NodeId Node, int Count)?)(n.Id, Possible(n)))
+            .Select(n => ((NodeId Node, int Count)?)(n.Id, Possible(n).Count()))
             .Where(n => n!.Value.Count > 0)
             .OrderByDescending(n => n!.Value.Count)
             .FirstOrDefault();
 
     internal static void Check(ImmutableArray<NodeSection> sections, ClusterDefinition definition, DiagnosticBag bag)
     {
+        // The owner of a row holds all of its addresses: each takes a place in the gate and in the guard's table.
+        var held = definition.Resources.OfType<IpAddressDefinition>().SelectMany(r => r.Choices()).ToLookup(r => r.Id);
+        int Count(IEnumerable<ResourceId> rows) => rows.Sum(id => held[id].Count());
         foreach (var node in definition.Nodes)
         {
-            var (home, possible) = (node.HomeResources.Count(IsAddress), Possible(node));
+            var (home, possible) = (Count(node.HomeResources), Count(Possible(node)));
             if (possible <= TestedMax || sections.FirstOrDefault(s => s.Id == node.Id) is not { Values: var values })
                 continue;
             if (home > TestedMax)
@@ -44,8 +47,8 @@ public static class AddressCount
         }
     }
 
-    private static int Possible(NodeDefinition node) =>
-        node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).Where(IsAddress).Distinct().Count();
+    private static IEnumerable<ResourceId> Possible(NodeDefinition node) =>
+        node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).Where(IsAddress).Distinct();
 
     private static bool IsAddress(ResourceId id) => id.Kind == ResourceKind.Ip;
 }

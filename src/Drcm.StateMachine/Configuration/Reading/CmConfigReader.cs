@@ -52,6 +52,8 @@ public static class CmConfigReader
             Alerts = alerts.Rows,
         };
         definition = new UseReader(options, sorted.Resources, groups, checks, bag).Read(definition);
+        if (sections.Any(node => node.Site.Length > 0))
+            definition = SiteCheck.WithRemoteNodes(definition);
         checks.ReportUnnamed();
         nodes.ReportKept(definition);
         if (definition.IsPair && !server.Has("initdead"))
@@ -124,6 +126,8 @@ public static class CmConfigReader
         ReleaseCheck.Check(definition, sorted.Resources, bag);
         DiskCheck.Check(definition, sorted.Resources, bag);
         DatabaseCheck.Check(definition, sorted.Resources, options, bag);
+        if (sections.Any(node => node.Site.Length > 0))
+            SiteCheck.Check(definition, sections, options, bag);
         AddressCount.Check(sections, definition, bag);
         CheckSize(definition, bag);
     }

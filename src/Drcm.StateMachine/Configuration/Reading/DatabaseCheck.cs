@@ -63,9 +63,10 @@ internal static class DatabaseCheck
         }
         if (database.RemoteNodes.Contains(slot.Id.Home))
             return ($"remote names {slot.Id.Home}, the home node of {id}", "make another node its home");
-        return database.Sync == SyncMode.Always && near.Length <= database.SyncCopies
+        return database.IsStrict && near.Length <= database.SyncCopies
             ? (
-                $"every commit of {id} would wait: sync is always, and too few of its replicas are not remote",
+                $"every commit of {id} would wait: sync is {database.Sync.Word()}, and too few of its replicas are "
+                    + "not remote",
                 "add a node at the site of the primary, or write sync=available"
             )
             : null;

@@ -16,7 +16,7 @@ internal static class FloatingAddressCheck
             .DistinctBy(a => a.Address)
             .ToImmutableSortedDictionary(a => a.Address, a => a.Id, StringComparer.Ordinal);
         var positions = rows.Rows.ToImmutableSortedDictionary(r => r.Id, r => r.Values[1].At);
-        foreach (var ip in resources.OfType<IpAddressDefinition>())
+        foreach (var ip in resources.OfType<IpAddressDefinition>().SelectMany(row => row.Choices()))
         {
             if (!Addresses.TryNormalize(ip.Address, out var address) || !own.TryGetValue(address, out var node))
                 continue;

@@ -24,7 +24,10 @@ internal static class IdentityCheck
             )
             {
                 var (first, before) = seen[identity];
-                if (definition.IdentityAt(FeatureLevel.First) != before.IdentityAt(FeatureLevel.First))
+                if (
+                    definition is not IpAddressDefinition
+                    && definition.IdentityAt(FeatureLevel.First) != before.IdentityAt(FeatureLevel.First)
+                )
                 {
                     // Earlier releases accepted both rows.
                     bag.Warn(

@@ -45,6 +45,8 @@ internal sealed class NodeReader(
                         IsActive = n.IsActive,
                         IsWitness = n.IsWitness,
                         IsVoter = voters.Contains(n.Id),
+                        Site = n.Site,
+                        IsBehindNat = n.Values.Bool("behind_nat", false),
                         Fence = FenceReader.Read(n.Values),
                         HomeResources = homes[n.Id],
                         Backups = Backups(n, homes.Keys.ToImmutableSortedSet(), slots),

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
@@ -10,6 +11,7 @@ internal sealed record NodeSection(
     bool IsActive,
     bool IsWitness,
     bool? Voter,
+    string Site,
     KeyValues Values
 );
 
@@ -43,7 +45,21 @@ internal sealed class NodeSections(DiagnosticBag bag)
             bag.Error(values.PositionOf("voter"), $"{id} is a witness with voter = 0", "remove voter; a witness votes");
             voter = null;
         }
-        return new NodeSection(id, hostname?.Text ?? "", addresses, isActive, isWitness, voter, values);
+        return new NodeSection(id, hostname?.Text ?? "", addresses, isActive, isWitness, voter, Site(values), values);
+    }
+
+    private string Site(KeyValues values)
+    {
+        if (values.Find("site") is not { } token)
+            return "";
+        if (Sites.IsName(token.Text))
+            return token.Text;
+        bag.Error(
+            token.At,
+            $"site {Diagnostic.Shown(token.Text)} cannot be used",
+            $"use letters, digits, dots and dashes, at most {CmLimits.NameLengthMax}"
+        );
+        return "";
     }
 
     private NodeId? Name(KeyValues values)

@@ -80,7 +80,7 @@ internal static class OutsideAddresses
             if (node.KeepAliveAddresses.Contains(address))
                 return $"{node.Id}";
         }
-        foreach (var ip in resources.OfType<IpAddressDefinition>())
+        foreach (var ip in resources.OfType<IpAddressDefinition>().SelectMany(row => row.Choices()))
         {
             if (Addresses.TryNormalize(ip.Address, out var floating) && floating == address)
                 return $"{ip.Id}";

@@ -1,8 +1,10 @@
+using Drcm.StateMachine.Configuration.Model;
+
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary>Decides which nodes count for quorum (docs/internals/architecture.md, Voters). Inactive nodes never do,
 /// witnesses always do. For any other node, an explicit <c>voter</c> decides. Without it, all nodes are voters if there
-/// are at most seven. If there are more, and no node has <c>voter = 1</c>, the first nodes in file order become voters
+/// are at most seven. If there are more, and no node has <c>voter = 1</c>, the first nodes of each site become voters
 /// until there are five.</summary>
 internal static class VoterRule
 {
@@ -16,10 +18,18 @@ internal static class VoterRule
         if (active.Length <= CmLimits.VotersMax)
             voters = voters.Union(open.Select(n => n.Id));
         else if (!active.Any(n => n.Voter == true))
-            voters = voters.Union(open.Take(Math.Max(0, ChosenBeyond - voters.Count)).Select(n => n.Id));
+            voters = voters.Union(InTurnOfSites(open).Take(Math.Max(0, ChosenBeyond - voters.Count)).Select(n => n.Id));
         Check(nodes, voters, bag);
         return voters;
     }
+
+    /// <summary>The first node of each site, then the second of each, and so on.</summary>
+    private static IEnumerable<NodeSection> InTurnOfSites(IEnumerable<NodeSection> nodes) =>
+        nodes
+            .GroupBy(node => node.Site.Length > 0 ? Sites.Prefix + node.Site : node.Id.Value)
+            .SelectMany(site => site.Index())
+            .OrderBy(node => node.Index)
+            .Select(node => node.Item);
 
     private static void Check(ImmutableArray<NodeSection> nodes, ImmutableSortedSet<NodeId> voters, DiagnosticBag bag)
     {

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Stored;
@@ -73,6 +74,14 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "an address without netmask and interface", d =>
             d.Resources.Any(r => r is IpAddressDefinition { IsAuto: true })
         ),
+        new(FeatureLevel.Fifth, "sync=sites", d =>
+            d.Resources.Any(r => r is DatabaseDefinition { Sync: SyncMode.Sites })
+        ),
+        new(FeatureLevel.Fifth, "the site of the last owner of a slot in the state"),
+        new(FeatureLevel.Fifth, "a row with one address for each network", d =>
+            d.Resources.Any(r => r is IpAddressDefinition { HasSeveral: true })
+        ),
+        new(FeatureLevel.Fifth, "the comparison of the default gateways of a pair"),
         new(FeatureLevel.Fifth, "data in the state that nodes have set aside"),
         new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))

@@ -45,6 +45,9 @@ public enum HostFaultKind
 
     /// <summary>The pushes of a replicated directory fail. From feature level 5 on.</summary>
     Push,
+
+    /// <summary>The leader does not hear a node that is up. From feature level 5 on.</summary>
+    Unheard,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
@@ -86,6 +89,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Clock => $"the clock of {node} differs",
             HostFaultKind.Tcp => $"{node} cannot connect to {Subject}",
             HostFaultKind.Udp => $"datagrams of {node} do not reach {Subject}",
+            HostFaultKind.Unheard => $"the leader {node} does not hear {Subject}",
             HostFaultKind.Mtu => $"large packets of {node} do not reach {Subject}",
             HostFaultKind.Address => $"another machine has {Subject}, the keep_alive_ip of {node}",
             HostFaultKind.Secret => $"{node} exposes a secret",
@@ -105,6 +109,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Clock => "let all nodes follow a time server, for example with timedatectl set-ntp true",
             HostFaultKind.Tcp or HostFaultKind.Udp =>
                 $"open that port for {node} in the firewalls on the way to {Subject}",
+            HostFaultKind.Unheard => $"check the network between {node} and {Subject}",
             HostFaultKind.Mtu => "give both hosts the same MTU (ip link), and the switches between them at least that",
             HostFaultKind.Address => "give that machine another address; the switch knows the port of its MAC address",
             HostFaultKind.Secret => $"run chmod o-rw {ShellWords.Quoted(Subject)} there",

@@ -20,7 +20,7 @@ internal static class BeginDatabaseCommand
         // Until the node restarts PostgreSQL, others may receive more of the same WAL.
         var from = new WalEnd(command.Timeline, long.MaxValue);
         var row = (DatabaseDefinition)Topology.Of(plan.State.Definition!).Resources[NameOf(command.Database)];
-        var list = ChooseList.First(row.Sync == SyncMode.Always);
+        var list = ChooseList.First(row.IsStrict);
         plan.EmitAndAnswer(
             new DatabasePromoted(command.Database, LogIndex.None, command.Node, command.Copy, from, list),
             $"an operator began {NameOf(command.Database)} with the data of {command.Node}; the other nodes copy it"

@@ -31,6 +31,23 @@ internal static class DatabaseRisks
         );
     }
 
+    /// <summary>Adds to the refusal of a standby why the other nodes are no target. A node that replicas cannot reach
+    /// is the target only if no other one is ready.</summary>
+    public static MoveRisks WithOthers(MoveRisks risks, Placement placement, SlotTopology slot, NodeId owner)
+    {
+        if (risks.Impossible is not { } refusal)
+            return risks;
+        var others =
+            from candidate in slot.Candidates
+            let node = placement.Board.Id(candidate)
+            where node != owner && !placement.IsReady(slot.Unit, node)
+            let obstacle = placement.Board.WhyAny(candidate, slot, placement.State.Slots[slot.Id])
+            where obstacle?.Code != Fitness.Standby
+            select obstacle?.Clause(slot.Id) ?? $"{node} is not reachable";
+        var sentence = string.Join("; ", others.Prepend(refusal.Sentence));
+        return risks with { Impossible = refusal with { Sentence = sentence } };
+    }
+
     /// <summary>The refusal of a target that would be a primary without replicas, and so without a way back.</summary>
     private static Refusal WithoutReplicas(ClusterState state, DatabaseState database, NodeId target)
     {

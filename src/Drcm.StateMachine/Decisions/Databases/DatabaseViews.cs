@@ -19,6 +19,8 @@ public static class DatabaseViews
         NodeId[] all = state.Databases.TryGetValue(name, out var database)
             ? [.. listed.Union([database.Last.Node])]
             : listed;
+        var sites = Topology.Of(state.Definition!).Sites;
+        var lastSite = database is null ? null : sites.Of(database.Last.Node);
         NodeState[] nodes =
         [
             .. all.Select(state.Nodes.GetValueOrDefault)
@@ -26,7 +28,8 @@ public static class DatabaseViews
                 .OrderBy(n =>
                     n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id)
                 )
-                .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name))),
+                .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))
+                .ThenBy(n => lastSite is not null && sites.Of(n.Id) != lastSite),
         ];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
         var seen = new DatabaseView
@@ -50,7 +53,10 @@ public static class DatabaseViews
             Lost = [.. lost.Intersect(all)],
             IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
             Needed = row.SyncCopies,
-            IsAlways = row.Sync == SyncMode.Always,
+            IsAlways = row.IsStrict,
+            NeedsOtherSite = row.Sync == SyncMode.Sites,
+            Sites = sites,
+            HangTimeout = state.Level >= FeatureLevel.Fifth ? row.HangTimeout : default,
             IsMaintained = Maintenance.Covers(state, slot.Id),
             IsAlone = state.Pair is { IsSolo: true },
             HasWatched = view.HasWatched,

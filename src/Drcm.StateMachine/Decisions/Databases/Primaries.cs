@@ -121,7 +121,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         where slot.Candidates.Length > 1 && !Maintenance.Covers(state, slot.Id)
         where Of(slot.Unit.Databases[0])?.PrimaryNode == node
         let target = placement.Refuge(new Running(slot.Unit, slot.Unit.Members, node))
-        select DatabaseRisks.Of(state, this, slot.Unit, target);
+        select DatabaseRisks.WithOthers(DatabaseRisks.Of(state, this, slot.Unit, target), placement, slot, node);
 
     public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
         Switchovers.Order(plan, this, unit, cause, names);
@@ -172,13 +172,23 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         state.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up ? $"{node} is down"
         : IsRemote(database, node) ? $"{node} is a remote copy of {database.FullName} ([CM_OPTIONS])"
         : view.Reports.IsEmpty ? SwitchoverSuccessor.WhyNobody(database)
-        : SwitchoverSuccessor.WhyNot(database, node, ReportOf(node, database.Name));
+        : SwitchoverSuccessor.WhyNot(database, node, ReportOf(node, database.Name), IsFitNeighbour(database, node));
 
     /// <summary>The node that has the slot, or else what runs together with it.</summary>
     private NodeId? OwnerOf(SlotTopology topology, SlotState slot) =>
         slot.IsPlaced
             ? slot.Owner
             : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner ?? OfFormerHome(topology)?.Owner;
+
+    private bool IsFitNeighbour(DatabaseState database, NodeId node) =>
+        Topology.Of(state.Definition!).Sites.AreTogether(node, database.Last.Node)
+        && ReportOf(database.Last.Node, database.Name) is { } primary
+        && ReportOf(node, database.Name) is { } replica
+        && !primary.Stalled.Contains(replica.Copy)
+        && (
+            database.Move?.Node == node
+            || primary.End.Position - replica.End.Position <= SwitchoverSuccessor.UnreplayedMax
+        );
 
     private bool IsRemote(DatabaseState database, NodeId node) =>
         Topology.Of(state.Definition!).Resources.GetValueOrDefault(database.Id) is DatabaseDefinition row

@@ -11,7 +11,7 @@ public static class WaitingCommits
     /// <summary>The warnings for a new configuration, each a sentence without its full stop.</summary>
     public static IEnumerable<string> After(ClusterState state, ClusterDefinition next) =>
         from slot in Topology.Of(next).Databases
-        where slot.Resource is DatabaseDefinition { Sync: SyncMode.Always }
+        where slot.Resource is DatabaseDefinition { IsStrict: true }
         let database = state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)
         where database is not null
         let needed = ((DatabaseDefinition)slot.Resource).SyncCopies
@@ -19,14 +19,12 @@ public static class WaitingCommits
             database.List.IsShorterThan(needed)
             || (LacksReplicas(state, next, database) && !LacksReplicas(state, state.Definition!, database))
         let down = Replicas(next, slot, database.Last.Node).Where(node => !IsUp(state, node)).ToArray()
-        select Warning(slot.Id.Resource, needed, "can confirm them")
+        select Warning((DatabaseDefinition)slot.Resource, "can confirm them")
             + (down is [] ? "" : $": {Words.List(down)} {(down.Length == 1 ? "is" : "are")} down");
 
     /// <summary>The warning for a database that begins, without its full stop; null: its commits do not wait.</summary>
     public static string? AtBeginning(DatabaseDefinition row) =>
-        row.Sync == SyncMode.Always
-            ? Warning(row.Id, row.SyncCopies, "can confirm them, after copying all data")
-            : null;
+        row.IsStrict ? Warning(row, "can confirm them, after copying all data") : null;
 
     /// <summary>Adds to the entry of a new configuration.</summary>
     /// <param name="before">The state without that entry.</param>
@@ -39,27 +37,34 @@ public static class WaitingCommits
         {
             if (
                 state.Databases.GetValueOrDefault(row.Id.Nickname) is { } database
-                && ChooseList.AtApply(database, row.Sync == SyncMode.Always, row.SyncCopies) is { } closed
+                && ChooseList.AtApply(database, row.IsStrict, row.SyncCopies) is { } closed
             )
                 plan.Emit(closed.Event, closed.Reason);
         }
     }
 
-    private static string Warning(ResourceId database, int needed, string until) =>
-        $"COMMITS WILL WAIT: {database} has sync=always, so its commits wait until "
-        + $"{(needed == 1 ? "a replica" : $"{needed} replicas")} {until}";
+    private static string Warning(DatabaseDefinition row, string until) =>
+        $"COMMITS WILL WAIT: {row.Id} has sync={row.Sync.Word()}, so its commits wait until "
+        + $"{(row.SyncCopies == 1 ? "a replica" : $"{row.SyncCopies} replicas")} "
+        + $"{(row.Sync == SyncMode.Sites ? "at another site " : "")}{until}";
 
     private static bool LacksReplicas(ClusterState state, ClusterDefinition definition, DatabaseState database) =>
         Topology
             .Of(definition)
             .Databases.Any(slot =>
                 slot.Id.Resource == database.Id
-                && slot.Resource is DatabaseDefinition { Sync: SyncMode.Always } row
+                && slot.Resource is DatabaseDefinition { IsStrict: true } row
                 && Replicas(definition, slot, database.Last.Node).Count(node => IsUp(state, node)) < row.SyncCopies
             );
 
     private static IEnumerable<NodeId> Replicas(ClusterDefinition definition, SlotTopology slot, NodeId primary) =>
-        DatabasePromise.NodesOf(definition, slot).Where(node => node != primary);
+        DatabasePromise
+            .NodesOf(definition, slot)
+            .Where(node =>
+                slot.Resource is DatabaseDefinition { Sync: SyncMode.Sites }
+                    ? !Topology.Of(definition).Sites.AreTogether(node, primary)
+                    : node != primary
+            );
 
     private static bool IsUp(ClusterState state, NodeId node) =>
         state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;

@@ -113,7 +113,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         var (board, unit) = (Board, topology.Unit);
         var isForAll = !unit.IsSingle && topology.Candidates.Any(c => board.CanTakeAll(c, unit, isReady: false));
         NodeId? first = null;
-        foreach (var candidate in topology.Candidates)
+        foreach (var candidate in Ranked(topology, slot))
         {
             var node = board.Id(candidate);
             if (first is null && board.IsAwaited(candidate))
@@ -133,6 +133,27 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             : new Placed(null, WhyNobody(topology, slot));
     }
 
+    /// <summary>The home node, then the backups at the site of the last owner, then the others. A silent backup at that
+    /// site comes last: the hosts of a lost site are not all declared down at the same moment.</summary>
+    private ImmutableArray<int> Ranked(SlotTopology topology, SlotState? slot)
+    {
+        var site = slot?.Owner is { } owner ? Topology.Of(State.Definition!).Sites.Of(owner) : slot?.LastSite;
+        if (string.IsNullOrEmpty(site))
+            return topology.Candidates;
+        var (state, view, nodes) = (State, View, State.Definition!.Nodes);
+        return
+        [
+            .. topology
+                .Candidates.OrderBy(c => nodes[c].Id != topology.Id.Home)
+                .ThenBy(c => nodes[c].Site == site && IsOverdue(nodes[c].Id))
+                .ThenBy(c => nodes[c].Site != site),
+        ];
+
+        bool IsOverdue(NodeId id) =>
+            state.Nodes.GetValueOrDefault(id)?.Status == NodeStatus.Up
+            && view.Reports.GetValueOrDefault(id) is { IsFresh: false };
+    }
+
     /// <summary>Whether nothing delays the start of the slot on the node. A slot is not kept waiting only to be apart
     /// from another one.</summary>
     private bool CanStart(SlotTopology topology, NodeId node) =>
@@ -145,8 +166,9 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         if (chosen == slot.Id.Home)
             return Sentences.GoesHome(slot.Id);
         var (state, board) = (State, Board);
-        var passed = topology
-            .Candidates.TakeWhile(c => board.Id(c) != chosen)
+        var ranked = Ranked(topology, slot);
+        var passed = ranked
+            .TakeWhile(c => board.Id(c) != chosen)
             .Select(c =>
                 board.WhyAny(c, topology, slot)?.Clause(slot.Id)
                 ?? (
@@ -159,19 +181,15 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         return passed.Contains(null) && Companions.Anchor(state, topology) == chosen
             ? $"{slot.Id} goes to {chosen}: the resources that it runs with are there"
             : $"{slot.Id} goes to {chosen}, its first backup that can run it: "
-                + string.Join(
-                    ", ",
-                    passed.Select((why, i) => why ?? $"{board.Id(topology.Candidates[i])} can take it")
-                );
+                + string.Join(", ", passed.Select((why, i) => why ?? $"{board.Id(ranked[i])} can take it"));
     }
 
     /// <summary>The next node for slots that have to leave theirs.</summary>
     public NodeId? Refuge(Running running)
     {
         var (self, board) = (this, Board);
-        var others = running
-            .Slots[0]
-            .Candidates.Select(board.Id)
+        var others = Ranked(running.Slots[0], State.Slots.GetValueOrDefault(running.Slots[0].Id))
+            .Select(board.Id)
             .Where(c => c != running.Owner && self.IsReady(running.Unit, c));
         var preferred = others.Where(c => !board.Replicas.ComesLast(running.Unit, c));
         return Apart.First(State, running.Slots[0].Id, preferred) ?? Apart.First(State, running.Slots[0].Id, others);

@@ -27,6 +27,9 @@ internal static class FenceReports
             case ConfirmFenced c:
                 Off(plan, c);
                 break;
+            case ConfirmSiteDown c:
+                SiteOff(plan, c);
+                break;
             case ConfirmCutOff c:
                 CutOff(plan, c);
                 break;
@@ -38,16 +41,31 @@ internal static class FenceReports
         }
     }
 
+    /// <summary>One host that may still act proves the operator wrong about the site, so none is confirmed.</summary>
+    private static void SiteOff(Plan plan, ConfirmSiteDown command)
+    {
+        if (command.Hosts.IsEmpty)
+            plan.Refuse(NamedNodes.NotFound(plan.State, command.Site));
+        var acting = command.Hosts.RemoveAll(host => !MayAct(plan.State, host));
+        foreach (var host in acting.IsEmpty ? command.Hosts : acting)
+            Off(plan, host);
+        plan.NoteRefusals();
+    }
+
+    private static bool MayAct(ClusterState state, ConfirmFenced host)
+    {
+        var trial = new Plan(state);
+        Off(trial, host);
+        return trial.ToDecision().Refusals.Any(refusal => refusal.Code == RefusalCode.MayStillRun);
+    }
+
     /// <summary>A node is reported as unable to act. Accepted only for a node that is down and unreachable, because any
     /// other node may still act.</summary>
     private static void Off(Plan plan, ConfirmFenced command)
     {
         var by = Words.Clip(command.By);
         if (!plan.State.Nodes.TryGetValue(command.Node, out var node))
-            plan.Refuse(
-                RefusalCode.NotFound,
-                $"{command.Node} is not a node of this cluster; its nodes are {Words.List([.. plan.State.Nodes.Keys])}"
-            );
+            plan.Refuse(NamedNodes.NotFound(plan.State, command.Node.Value));
         else if (node.Status == NodeStatus.Up)
             plan.Refuse(
                 RefusalCode.MayStillRun,

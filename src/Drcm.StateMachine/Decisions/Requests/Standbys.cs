@@ -11,28 +11,44 @@ internal static class Standbys
 {
     public static void Set(Plan plan, SetStandby command)
     {
-        if (Find(plan, command.Node) is not { } node)
-            return;
         var until = command.End?.Until;
+        var nodes = Find(plan, command.Node);
+        // The risks depend on where resources go when all these nodes stand by.
+        var trial = new Plan(plan.State);
+        var changed = nodes.Where(node => TrySet(trial, node, until)).ToArray();
         var view = LeaderView.Blind with { Reports = command.Reports };
-        var placement = Placement.Of(plan.State, view);
-        var risks = placement.Board.Replicas.RisksOfStandby(placement, node.Id).ToArray();
-        if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
-            plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
-        else if (MoveRisks.Refused(risks, command) is { } risky)
-            plan.Refuse(risky);
-        else
+        var risks = changed.SelectMany(node => RisksOf(Placement.Of(trial.State, view), node.Id)).ToArray();
+        if (MoveRisks.Refused(risks, command) is { } risky)
         {
-            plan.EmitAndAnswer(
-                new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
-                $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
-                    + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id))
-            );
-            MoveRisks.Warn(risks, plan);
-            foreach (var clause in WorseChecks(plan.State, view, node.Id))
-                plan.Warn(clause);
+            plan.Refuse(risky);
+            return;
         }
+        foreach (var node in nodes)
+            _ = TrySet(plan, node, until);
+        plan.NoteRefusals();
+        MoveRisks.Warn(risks, plan);
+        foreach (var clause in changed.SelectMany(node => WorseChecks(plan.State, view, node.Id)))
+            plan.Warn(clause);
     }
+
+    /// <returns>False: the node has this standby already.</returns>
+    private static bool TrySet(Plan plan, NodeState node, DateTimeOffset? until)
+    {
+        if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
+        {
+            plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
+            return false;
+        }
+        plan.EmitAndAnswer(
+            new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
+            $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
+                + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id))
+        );
+        return true;
+    }
+
+    private static IEnumerable<MoveRisks> RisksOf(Placement placement, NodeId node) =>
+        placement.Board.Replicas.RisksOfStandby(placement, node);
 
     /// <summary>A clause for each unit that goes to a node where a check is not good, as it is on this one.</summary>
     /// <param name="state">The node stands by in it.</param>
@@ -58,8 +74,13 @@ internal static class Standbys
 
     public static void Activate(Plan plan, Activate command)
     {
-        if (Find(plan, command.Node) is not { } node)
-            return;
+        foreach (var node in Find(plan, command.Node))
+            ActivateOne(plan, node);
+        plan.NoteRefusals();
+    }
+
+    private static void ActivateOne(Plan plan, NodeState node)
+    {
         switch (node.Standby)
         {
             case StandbyKind.None when node.DelaysFailback:
@@ -146,14 +167,12 @@ internal static class Standbys
         }
     }
 
-    private static NodeState? Find(Plan plan, NodeId id)
+    /// <returns>The node, or those of a site; none: the command is refused.</returns>
+    private static NodeState[] Find(Plan plan, NodeId name)
     {
-        if (plan.State.Nodes.TryGetValue(id, out var node))
-            return node;
-        plan.Refuse(
-            RefusalCode.NotFound,
-            $"{id} is not a node of this cluster; its nodes are {Words.List([.. plan.State.Nodes.Keys])}"
-        );
-        return null;
+        var nodes = NamedNodes.Of(plan.State, name.Value);
+        if (nodes.IsEmpty)
+            plan.Refuse(NamedNodes.NotFound(plan.State, name.Value));
+        return [.. nodes.Select(node => plan.State.Nodes[node])];
     }
 }

@@ -17,11 +17,14 @@ internal static class ArmSolo
             plan.Emit(
                 new QuorumSoloEntered(begun.Generation.Owner),
                 view.Gone is { } gone
-                    ? Words.Clip(
-                        $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
-                            + $"the other node is switched off, confirmed by {gone.By}",
-                        EventLimits.ReasonCharsMax
-                    )
+                        ? Words.Clip(
+                            $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                                + $"the other node is switched off, confirmed by {gone.By}",
+                            EventLimits.ReasonCharsMax
+                        )
+                    : Pairs.IgnoresGateways(plan.State)
+                        ? $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                            + "it had proof that the other node holds nothing exclusive"
                     : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
                         + $"it reached {plan.State.Definition!.ArbitratorWords}, "
                         + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and "
@@ -62,21 +65,37 @@ internal static class ArmSolo
 
     private static void Arm(Plan plan, LeaderView view)
     {
-        if (Pairs.IsArmed(plan.State) || plan.State.Voters.Count != 2)
+        if (plan.State.Voters.Count != 2)
+            return;
+        // The level at this moment decides by which rule a new pair works.
+        if (plan.State.Pair is null)
+            EnableFeatures.Run(plan, view);
+        var differ = GatewaysDiffer(plan.State, view);
+        if (Pairs.IsArmed(plan.State) && plan.State.Pair!.GatewaysDiffer == differ)
             return;
         var reported = Membership.ReportedBy(plan.State, view, plan.State.VotersAt);
         var missing = plan.State.Voters.Where(v => !reported.Contains(v)).ToImmutableArray();
         if (missing.IsEmpty)
             plan.Emit(
-                new QuorumSoloArmed(plan.State.VotersAt, reported),
+                new QuorumSoloArmed(plan.State.VotersAt, reported) { GatewaysDiffer = differ },
                 $"{Words.List([.. plan.State.Voters])} have read that they are the only voters: "
                     + "either continues alone when it is sure that the other node is gone"
+                    + (differ ? "; their default gateways differ" : "")
             );
-        else
+        else if (!Pairs.IsArmed(plan.State))
             plan.Refuse(
                 $"neither node may continue alone yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} "
                     + $"not reported the voters of index {plan.State.VotersAt}"
             );
+    }
+
+    /// <summary>While a node reports no gateway, the last comparison holds.</summary>
+    private static bool GatewaysDiffer(ClusterState state, LeaderView view)
+    {
+        var reported = state.Voters.Select(voter => view.Reports.GetValueOrDefault(voter)?.Report.Gateways).ToArray();
+        return state.Level >= FeatureLevel.Fifth && reported is [{ Length: > 0 } one, { Length: > 0 } other]
+            ? one != other
+            : state.Pair?.GatewaysDiffer == true;
     }
 
     private static bool IsWanted(ClusterState state, LeaderView view) =>

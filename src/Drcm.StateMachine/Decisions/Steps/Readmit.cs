@@ -22,6 +22,14 @@ internal static class Readmit
             var report = heard.Report;
             if (report.IsLeaving || report.Applied < node.DownAt || report.Applied < node.StartedAt)
                 continue;
+            if (view.WithoutMajority.Contains(node.Id))
+            {
+                plan.Refuse(
+                    $"{node.Id} may not run resources yet: " + "it does not reach a majority of the voters",
+                    node.Id
+                );
+                continue;
+            }
             if (report.HoldsExclusive)
             {
                 plan.Refuse(

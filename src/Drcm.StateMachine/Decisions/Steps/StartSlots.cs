@@ -66,12 +66,8 @@ internal static class StartSlots
             }
             else if (WhyHeld(plan, pass, topology, slot) is { } why)
                 plan.Refuse(why, slot.Id);
-            else if (HolderOf(plan.State, topology) is { } holder && holder != slot.Id)
-                plan.Refuse(
-                    $"{slot.Id} waits: {holder} holds the same thing ({topology.IdentityAt(plan.State.Level)})",
-                    slot.Id,
-                    holder
-                );
+            else if (Assignment.OtherHolder(plan.State, topology) is { } held)
+                plan.Refuse($"{slot.Id} waits: {held.By} holds the same thing ({held.Part})", slot.Id, held.By);
             else if (pass.Board.Replicas.OfFormerHome(topology) is { } former)
                 plan.Refuse($"{slot.Id} waits until {former.Owner} stops {former.Id}", slot.Id);
             else if (pass.Early is not null && Apart.IsEarly(plan.State, slot.Id))
@@ -145,13 +141,6 @@ internal static class StartSlots
             ? $"{slot.Id} waits for {needed}, which it needs: it starts when {needed} has started on some node"
             : null;
     }
-
-    /// <summary>The slot that holds what this one is to hold exclusively; null: none does.</summary>
-    private static SlotId? HolderOf(ClusterState state, SlotTopology topology) =>
-        topology.IdentityAt(state.Level) is { Length: > 0 } identity
-        && state.Holders.TryGetValue(identity, out var holder)
-            ? holder
-            : null;
 
     /// <summary>A file system that has left the configuration, and that the slot would keep busy; null: there is
     /// none.</summary>

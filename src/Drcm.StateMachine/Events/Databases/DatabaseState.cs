@@ -24,6 +24,9 @@ public sealed record DatabaseState(string Name)
     /// <see cref="SyncList.Needed"/> of them.</summary>
     public SyncList Successors { get; init; } = SyncList.Nobody;
 
+    /// <summary>How long the primary had hung when the newest takeover began. Only outages use it.</summary>
+    public TimeSpan HungFor { get; init; }
+
     /// <summary>The ordered switchover; null: the primary stays where it is. Once the takeover has begun, the leader
     /// prefers the switchover's target.</summary>
     public Switchover? Move { get; init; }

@@ -28,6 +28,7 @@ internal sealed class LeaseView
         Timing = node.Definition.Timing;
         Promises = new StoredPromises(node.Promises);
         Histories = new Histories(Promises);
+        BrokenLinks = new BrokenLinks(this);
         MeetPeers(now);
     }
 
@@ -36,6 +37,8 @@ internal sealed class LeaseView
     public StoredPromises Promises { get; }
 
     public Histories Histories { get; }
+
+    public BrokenLinks BrokenLinks { get; }
 
     public LeaseCounters Counters { get; } = new();
 

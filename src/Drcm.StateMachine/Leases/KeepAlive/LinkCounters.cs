@@ -8,6 +8,15 @@ internal sealed class LinkCounters
     /// once in each span misses nothing.</summary>
     private static readonly TimeSpan Span = TimeSpan.FromSeconds(30);
 
+    /// <summary>The minimum counts only after this many seconds with an answer, so that a busy moment cannot raise it.
+    /// </summary>
+    private const int SecondsLeast = 10;
+
+    private static readonly (TimeSpan Least, int Seconds) Unmeasured = (TimeSpan.MaxValue, 0);
+
+    private (TimeSpan Least, int Seconds) _measured = Unmeasured;
+    private (TimeSpan Least, int Seconds) _formerMeasured = Unmeasured;
+    private long _answeredSecond = -1;
     private long _answered;
     private TimeSpan _newest;
     private TimeSpan _sum;
@@ -24,6 +33,12 @@ internal sealed class LinkCounters
         _answered++;
         _newest = roundTrip;
         _sum += roundTrip;
+        var second = now.Ticks / TimeSpan.TicksPerSecond;
+        if (second != _answeredSecond)
+            _measured.Seconds++;
+        _answeredSecond = second;
+        if (roundTrip < _measured.Least)
+            _measured.Least = roundTrip;
         if (roundTrip > _greatest)
             _greatest = roundTrip;
     }
@@ -38,7 +53,13 @@ internal sealed class LinkCounters
             _newest,
             _sum,
             _greatest > _formerGreatest ? _greatest : _formerGreatest
-        );
+        )
+        {
+            Least =
+                _measured.Seconds + _formerMeasured.Seconds < SecondsLeast
+                    ? null
+                    : TimeOrder.Earliest(_measured.Least, _formerMeasured.Least),
+        };
     }
 
     private void Turn(TimeSpan now)
@@ -47,6 +68,8 @@ internal sealed class LinkCounters
             return;
         _formerGreatest = now - _spanBegan < Span * 2 ? _greatest : TimeSpan.Zero;
         _greatest = TimeSpan.Zero;
+        _formerMeasured = now - _spanBegan < Span * 2 ? _measured : Unmeasured;
+        _measured = Unmeasured;
         _spanBegan = now;
     }
 }
@@ -58,4 +81,9 @@ internal sealed class LinkCounters
 /// <param name="Newest">Round trip of the newest answer.</param>
 /// <param name="Sum">Round trips of all <paramref name="Answered"/>.</param>
 /// <param name="Greatest">Greatest round trip of the last 30 to 60 s.</param>
-public sealed record LinkFigures(NodeId To, long Sent, long Answered, TimeSpan Newest, TimeSpan Sum, TimeSpan Greatest);
+public sealed record LinkFigures(NodeId To, long Sent, long Answered, TimeSpan Newest, TimeSpan Sum, TimeSpan Greatest)
+{
+    /// <summary>Shortest round trip of the last 30 to 60 s, which is the network's share; null: too few answers.
+    /// </summary>
+    public TimeSpan? Least { get; init; }
+}

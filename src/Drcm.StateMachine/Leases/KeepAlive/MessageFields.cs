@@ -135,6 +135,8 @@ internal static class MessageFields
                 ? f.Parts(r?.Databases, ReplicaReport.CountMax, DatabaseFields.Report)
                 : [],
             Disks = f.HasMore(r?.Disks.IsEmpty == false) ? f.Parts(r?.Disks, DiskReport.CountMax, Disk) : [],
+            Gateways = f.HasMore(r?.Gateways.Length > 0) ? f.Text(r?.Gateways) : "",
+            Inherited = f.HasValue(r?.Inherited is not null) ? f.Number(r?.Inherited) : null,
         };
 
     /// <summary>Cuts a longer release name of a later release: it is no reason to ignore the node.</summary>

@@ -133,6 +133,10 @@ public sealed record NodeReport
     /// <summary>Something exclusive runs here, or may run.</summary>
     public bool HoldsExclusive { get; init; }
 
+    /// <summary>How many resources of its predecessor a new daemon has kept running, while it has not read of its own
+    /// start; null afterwards, and before feature level 5. Only the status uses it.</summary>
+    public int? Inherited { get; init; }
+
     /// <summary>One report for each slot that the log gives this node, or that still runs here.</summary>
     public ImmutableArray<SlotReport> Slots { get; init; } = [];
 
@@ -183,6 +187,9 @@ public sealed record NodeReport
     /// <summary>Changes to floating addresses by other programs or machines; at most
     /// <see cref="AddressReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<AddressReport> Addresses { get; init; } = [];
+
+    /// <summary>The default gateways that a node of a pair would ask, sorted; empty: none, or unknown.</summary>
+    public string Gateways { get; init; } = "";
 
     /// <summary>The daemon's release, for people.</summary>
     public string Release { get; init; } = FirstRelease;

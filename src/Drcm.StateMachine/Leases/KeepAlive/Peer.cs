@@ -140,9 +140,13 @@ internal sealed class Peer(NodeId id, TimeSpan now)
             FollowedUs = at;
     }
 
+    /// <summary>Its reports were dropped at a change of the generation.</summary>
+    public bool IsForgotten { get; private set; }
+
     /// <summary>Forgets what the peer reported and acknowledged, because another generation begins.</summary>
     public void Forget(TimeSpan now)
     {
+        IsForgotten = true;
         Report = null;
         HeardAt = null;
         BehindSince = null;

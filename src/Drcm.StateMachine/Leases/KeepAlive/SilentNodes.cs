@@ -17,7 +17,11 @@ internal static class SilentNodes
             from peer in view.Peers.Values
             where peer.Id != self && view.State.Nodes.GetValueOrDefault(peer.Id)?.Status == NodeStatus.Up
             where hearsAll || view.Voters.Contains(peer.Id)
-            let silence = now - ((hearsAll ? peer.HeardAt : null) ?? peer.VoiceAt ?? peer.KnownSince)
+            let silence = now
+                - (
+                    (hearsAll && (peer.HeardAt is not null || !peer.IsForgotten) ? peer.HeardAt : peer.VoiceAt)
+                    ?? peer.KnownSince
+                )
             where silence > view.Definition.Timing.DeadAfter
             select KeyValuePair.Create(peer.Id, silence);
         return silent.ToImmutableSortedDictionary();

@@ -61,6 +61,9 @@ internal class Voter(LeaseView view)
             return AnswerKind.RefusedEpoch;
         if (IsLagging(now, peer) || IsNewBoot(now, peer, node, report.BootId))
             return AnswerKind.Withheld;
+        // It can run nothing, and only its death frees its slots.
+        if (view.BrokenLinks.LacksMajority(now, peer.Id))
+            return AnswerKind.Withheld;
         view.Promises.RaiseFloor(peer.Id, report.Epoch);
         view.Promises.Store(o);
         return view.Promises.IsStored(peer.Id) ? AnswerKind.Acknowledged : AnswerKind.Withheld;

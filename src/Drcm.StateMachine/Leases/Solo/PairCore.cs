@@ -69,6 +69,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
         get
         {
             var isLong = solo.Row >= RowNeeded;
+            if (!isLong && solo.Obstacle == SoloObstacle.ArbitratorSilent && Pairs.IgnoresGateways(_state))
+                return SoloObstacle.NoSharedGateway;
             if (!isLong && solo.Obstacle != SoloObstacle.TooEarly)
                 return solo.Obstacle;
             if (!IsLastAlive && !IsVouchedFor)
@@ -174,7 +176,7 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// <returns>True: the peer was confirmed as off, but it has answered.</returns>
     public bool EndSample(TimeSpan now, long id, SampleAnswer answer, TimeSpan? leaseEnd)
     {
-        if (_state.Definition is { GoesAlone: false })
+        if (_state.Definition is { GoesAlone: false } || Pairs.IgnoresGateways(_state))
             answer = answer with { ArbitratorAnswered = false };
         if (answer.ArbitratorAnswered && Source != LeaseSource.Solo)
             _watch.Sampled(_sampledAt);
@@ -241,8 +243,9 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     {
         if (!solo.IsConfirmed)
             ConfirmedBy = "";
+        var isUnasked = ConfirmedBy.Length > 0 || Pairs.IgnoresGateways(_state);
         return $"{Peer} sent and answered nothing for {solo.Row.TotalSeconds:0.0} "
-            + $"s{(ConfirmedBy.Length > 0 ? "" : $" while {_state.Definition!.ArbitratorWords} did")}";
+            + $"s{(isUnasked ? "" : $" while {_state.Definition!.ArbitratorWords} did")}";
     }
 
     /// <summary>The new generation is on disk.</summary>

@@ -16,6 +16,7 @@ public enum SoloObstacle
     NotUp,
     Leaving,
     Flushing,
+    NoSharedGateway,
 }
 
 /// <summary>Texts for the obstacles, each with what an operator can do about it.</summary>
@@ -35,6 +36,8 @@ internal static class SoloObstacles
                 $"no fence agent has switched {peer} off yet; {Confirm(peer)}",
             SoloObstacle.ArbitratorSilent =>
                 $"{arbitrators} does not answer, so this node may be the one that is cut off; {Confirm(peer)}",
+            SoloObstacle.NoSharedGateway =>
+                $"the nodes share no default gateway, so nothing shows which one is cut off; {Confirm(peer)}",
             SoloObstacle.PeerAnswers =>
                 $"the host of {peer} answers, so it may still run its resources; start drcmd there, "
                     + "or switch that host off",

@@ -40,6 +40,7 @@ internal static class DatabaseRecords
             (isVain ? Failed(state, context, database, database.Last.Node) : database) with
             {
                 TakeoverAt = context.Index,
+                HungFor = e.Delay,
             }
         );
     }

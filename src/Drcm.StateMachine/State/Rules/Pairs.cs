@@ -13,6 +13,16 @@ internal static class Pairs
     /// <summary>True if the configuration defines a pair.</summary>
     public static bool IsWanted(ClusterState state) => state.Definition is { IsPair: true };
 
+    /// <summary>True if each node would ask a default gateway of its own, so that both could get an answer.</summary>
+    public static bool HasTwoGateways(ClusterState state) =>
+        state.Definition is { } definition
+        && Arbitrators.AreGateways(definition)
+        && (state.Pair?.GatewaysDiffer == true || Arbitrators.AreAtTwoSites(definition));
+
+    /// <summary>True if answers of the default gateways do not count. The proofs of T4 still do.</summary>
+    public static bool IgnoresGateways(ClusterState state) =>
+        (state.Pair?.NeedsSharedGateway ?? (state.Level >= FeatureLevel.Fifth)) && HasTwoGateways(state);
+
     /// <summary>Whether the other node could prove that this node is lost. False if only a fence agent could, and this
     /// node is in maintenance, so that no agent runs.</summary>
     public static bool CanProveLoss(ClusterState state, NodeId node) =>
@@ -35,8 +45,7 @@ internal static class Pairs
             : definition
                 .Resources.OfType<IpAddressDefinition>()
                 .Where(r => state.Slots.Values.Any(s => s.Owner == node && s.Id.Resource == r.Id))
-                .Select(r => Addresses.TryNormalize(r.Address, out var address) ? address : "")
-                .Where(a => a.Length > 0);
+                .SelectMany(r => r.NormalAddresses);
 
     /// <summary>The first state of a generation: everything in its owner's log, with the owner as the only voter. The
     /// version rises by one, so that no log index of the owner has two meanings.</summary>
@@ -51,7 +60,11 @@ internal static class Pairs
             VotersAt = first,
             Databases = DatabaseRecords.Alone(state, generation.Owner, hasWatched, first),
             Disks = DiskRecords.Alone(state, generation.Owner, hasWatched, first),
-            Pair = new PairState(generation, IsSolo: true, IsTold: false, LogIndex.None),
+            Pair = new PairState(generation, IsSolo: true, IsTold: false, LogIndex.None)
+            {
+                NeedsSharedGateway = state.Pair?.NeedsSharedGateway == true,
+                GatewaysDiffer = state.Pair?.GatewaysDiffer == true,
+            },
         };
     }
 
@@ -76,7 +89,7 @@ internal static class Pairs
     {
         if (e.After != state.VotersAt)
             return $"it follows the voters of index {e.After}; those of index {state.VotersAt} are in force";
-        if (IsArmed(state))
+        if (IsArmed(state) && state.Pair!.GatewaysDiffer == e.GatewaysDiffer)
             return "either node may go solo already";
         if (state.Voters.Count != 2)
             return $"{state.Voters.Count} nodes vote, not two";
@@ -89,7 +102,8 @@ internal static class Pairs
             )
                 return $"{voter} has not reported the voters of index {e.After}";
         }
-        return state with { Pair = (state.Pair ?? PairState.None) with { ArmedAt = e.After } };
+        var pair = state.Pair ?? PairState.None with { NeedsSharedGateway = state.Level >= FeatureLevel.Fifth };
+        return state with { Pair = pair with { ArmedAt = e.After, GatewaysDiffer = e.GatewaysDiffer } };
     }
 
     /// <summary>Ends the permission to continue alone. A later change of voters waits until all nodes have read this

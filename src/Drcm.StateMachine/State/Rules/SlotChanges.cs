@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Model;
+
 namespace Drcm.StateMachine.State.Rules;
 
 /// <summary>The only code that changes slots. It keeps <see cref="ClusterState.Holders"/> correct, and removes retired
@@ -35,6 +37,12 @@ internal static class SlotChanges
                     };
             if (slot is { IsInRepair: true, Phase: not SlotPhase.Started })
                 slot = slot with { IsInRepair = false };
+            if (
+                slot.Owner is null
+                && slots.GetValueOrDefault(slot.Id)?.Owner is { } last
+                && state.Definition is { } definition
+            )
+                slot = slot with { LastSite = Topology.Of(definition).Sites.Of(last) ?? "" };
             holders = Hold(holders, slots.GetValueOrDefault(slot.Id), slot);
             state = CrontabRecords.Note(state, slots.GetValueOrDefault(slot.Id), slot, IsGone(slot));
             if (IsGone(slot))
@@ -51,7 +59,7 @@ internal static class SlotChanges
         state with
         {
             Slots = state.Slots.Remove(slot.Id).Add(name, slot with { Id = name, HomeCopies = SlotState.NoCopies }),
-            Holders = slot.HeldIdentity.Length > 0 ? state.Holders.SetItem(slot.HeldIdentity, name) : state.Holders,
+            Holders = Hold(state.Holders, slot, slot with { Id = name }),
         };
 
     private static bool IsGone(SlotState slot) => slot is { IsRetired: true, Phase: SlotPhase.Free };
@@ -63,7 +71,9 @@ internal static class SlotChanges
     )
     {
         if (before is { HeldIdentity.Length: > 0 } && before.HeldIdentity != after.HeldIdentity)
-            holders = holders.Remove(before.HeldIdentity);
-        return after.HeldIdentity.Length > 0 ? holders.SetItem(after.HeldIdentity, after.Id) : holders;
+            holders = holders.RemoveRange(IdentityParts.Of(before.HeldIdentity));
+        foreach (var part in IdentityParts.Of(after.HeldIdentity))
+            holders = holders.SetItem(part, after.Id);
+        return holders;
     }
 }

@@ -33,7 +33,10 @@ public static class Why
             return [];
         }
         var groups = Topology.Of(state.Definition).Groups;
-        var address = state.Definition.Resources.OfType<IpAddressDefinition>().FirstOrDefault(ip => ip.Address == name);
+        var address = state
+            .Definition.Resources.OfType<IpAddressDefinition>()
+            .SelectMany(row => row.Choices())
+            .FirstOrDefault(ip => ip.Address == name);
         var slots = state
             .Slots.Values.Where(s =>
                 IsMeant(s.Id, name)

@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
@@ -89,7 +90,8 @@ public sealed class Forecast
             WhatIf.Commanded { Command: var command } => Obey(command),
             WhatIf.NodeLost { Node: var node } => Lose([node]),
             WhatIf.NodesLost { Nodes: var nodes } => Lose(nodes),
-            WhatIf.NodeBack { Node: var node } => Boot(node),
+            WhatIf.NodeBack { Node: var node } => Boot([node]),
+            WhatIf.NodesBack { Nodes: var nodes } => Boot(nodes),
             WhatIf.ResourceBroken { Resource: var resource } => Break(resource),
             _ => throw new System.Diagnostics.UnreachableException(),
         };
@@ -133,8 +135,14 @@ public sealed class Forecast
     private string WhyDown(SlotState slot) =>
         !HasQuorum
             ? "no majority of the voters is left"
-            : _leader.Refusals.FirstOrDefault(r => r.Slots.Contains(slot.Id))?.Sentence
+            : WhyUnlinked(slot)
+                ?? _leader.Refusals.FirstOrDefault(r => r.Slots.Contains(slot.Id))?.Sentence
                 ?? (IsLeftAlone(slot) ? $"nothing starts {slot.Id} again (restart in [CM_OPTIONS])" : slot.Reason);
+
+    private string? WhyUnlinked(SlotState slot) =>
+        slot.Owner is { } owner && _nodes.GetValueOrDefault(owner)?.MissingLinkOf(State, slot.Id.Resource) is { } link
+            ? $"{LinkFaults.Of(owner, link, LinkFault.Missing)}; {LinkFaults.Remedy(owner, link, LinkFault.Missing)}"
+            : null;
 
     private bool IsLeftAlone(SlotState slot) =>
         slot.Owner is { } owner
@@ -187,11 +195,18 @@ public sealed class Forecast
         return null;
     }
 
-    private Decision? Boot(NodeId node)
+    private Decision? Boot(ImmutableArray<NodeId> nodes)
+    {
+        foreach (var node in nodes)
+            BootOne(node);
+        return null;
+    }
+
+    private void BootOne(NodeId node)
     {
         _lostAt.Remove(node);
         if (!_reports.TryGetValue(node, out var heard))
-            return null;
+            return;
         var report = heard.Report with
         {
             Incarnation = new Incarnation(heard.Report.Incarnation.Value + 1),
@@ -203,7 +218,6 @@ public sealed class Forecast
             Expiries = [],
         };
         _reports[node] = new HeardReport(report, IsFresh: true);
-        return null;
     }
 
     private Decision? Break(ResourceId resource)
@@ -290,7 +304,10 @@ public sealed class Forecast
     }
 
     private bool MayGoAlone =>
-        Pairs.IsArmed(State) && _lostAt.Count == 1 && Pairs.CanProveLoss(State, _lostAt.Keys.First());
+        Pairs.IsArmed(State)
+        && !Pairs.IgnoresGateways(State)
+        && _lostAt.Count == 1
+        && Pairs.CanProveLoss(State, _lostAt.Keys.First());
 
     /// <summary>Whether the remaining nodes have a lease. In a pair, the arbitrator extends the survivor's
     /// (T2).</summary>
@@ -399,7 +416,8 @@ public sealed class Forecast
     /// <summary>The times of the next tries, on nodes that still have to start or stop something.</summary>
     private IEnumerable<TimeSpan> Retries() =>
         from node in _nodes.Values
-        where node.ReportOn(State).Slots.Any(s => s.Phase != RunPhase.Started && !Maintenance.Covers(State, s.Slot))
+        let open = node.ReportOn(State).Slots.Where(s => s.Phase != RunPhase.Started)
+        where open.Any(s => !Maintenance.Covers(State, s.Slot) && node.MissingLinkOf(State, s.Slot.Resource) is null)
         select node.NextTry;
 
     private ImmutableSortedDictionary<NodeId, HeardReport> Reports()

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
@@ -18,6 +19,7 @@ internal sealed class ForecastNode : IReconcilerEffects
     private readonly Queue<ActionRequest> _asked = new();
     private readonly List<RunningAction> _running = [];
     private readonly SortedSet<ResourceId> _here;
+    private readonly ImmutableArray<string> _missingLinks;
 
     /// <summary>Resources whose start or stop fails on this node.</summary>
     private readonly SortedSet<ResourceId> _unstartable = [];
@@ -33,6 +35,7 @@ internal sealed class ForecastNode : IReconcilerEffects
     )
     {
         (_report, _times, _share) = (report, times, new NodeShare(report.Node));
+        _missingLinks = [.. report.Links.Where(l => l.Fault == LinkFault.Missing).Select(l => l.Link)];
         var owned = state.Slots.Values.Where(s => s.Owner == report.Node).ToArray();
         var absent = report
             .Slots.Where(r => r.Phase is RunPhase.Starting or RunPhase.Stopped)
@@ -68,6 +71,23 @@ internal sealed class ForecastNode : IReconcilerEffects
 
     public bool IsBroken(ResourceId resource) => _unstartable.Contains(resource);
 
+    /// <summary>The interface or network that this node lacks for the resource, or for an address that has to start
+    /// before it; null: it lacks none.</summary>
+    public string? MissingLinkOf(ClusterState state, ResourceId resource)
+    {
+        if (_missingLinks.IsEmpty || _here.Contains(resource))
+            return null;
+        var rows = Topology.Of(state.Definition!).Resources;
+        return _reconciler
+            .Reports.Where(report => report.Slot.Resource == resource)
+            .Select(report => report.WaitsFor ?? resource)
+            .Prepend(resource)
+            .Select(id => rows.GetValueOrDefault(id))
+            .OfType<IpAddressDefinition>()
+            .FirstOrDefault(ip => _missingLinks.Contains(ip.Link))
+            ?.Link;
+    }
+
     public NodeReport ReportOn(ClusterState state) =>
         _report with
         {
@@ -96,7 +116,11 @@ internal sealed class ForecastNode : IReconcilerEffects
         do
         {
             TimeSpan? leaseEnd = hasLease ? now + Forecast.Horizon : null;
-            _reconciler.Step(new ReconcilerInput(now, _share.Of(state), leaseEnd, hasLease, IsClosing: false), this);
+            var input = new ReconcilerInput(now, _share.Of(state), leaseEnd, hasLease, IsClosing: false)
+            {
+                MissingLinks = _missingLinks,
+            };
+            _reconciler.Step(input, this);
         } while (Answer(now));
         return [.. _running.Skip(before)];
     }

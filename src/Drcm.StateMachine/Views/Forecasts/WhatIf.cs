@@ -19,6 +19,9 @@ public abstract record WhatIf
     /// <summary>The host of a node boots again.</summary>
     public sealed record NodeBack(NodeId Node) : WhatIf;
 
+    /// <summary>Several hosts boot again at the same moment.</summary>
+    public sealed record NodesBack(ImmutableArray<NodeId> Nodes) : WhatIf;
+
     /// <summary>A resource fails where it runs, and cannot be started there again.</summary>
     public sealed record ResourceBroken(ResourceId Resource) : WhatIf;
 }

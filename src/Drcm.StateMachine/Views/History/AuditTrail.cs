@@ -129,13 +129,14 @@ public sealed class AuditTrail
 
     /// <summary>How long the event has waited for the log. Limited to the time since the slot started, because a clock
     /// may have been set.</summary>
-    private static TimeSpan DelayOf(ClusterEvent @event, SlotState? former, AuditMoment moment)
+    private TimeSpan DelayOf(ClusterEvent @event, SlotState? former, AuditMoment moment)
     {
         var delay = @event switch
         {
             NodeDown e => e.Delay,
             NodeStarted e => e.Delay,
             ResourceStopped e => e.Delay,
+            SlotRevoked => HungPrimary.TimeOf(State, former),
             _ => TimeSpan.Zero,
         };
         return moment.At - former?.Since is { Ticks: > 0 } age ? TimeOrder.Earliest(delay, age) : TimeSpan.Zero;

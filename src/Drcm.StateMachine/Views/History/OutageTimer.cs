@@ -47,6 +47,8 @@ public sealed class OutageTimer
                     NodeDown down => heardAgo(down.Node),
                     NodeStarted rebooted => rebooted.Delay,
                     ResourceStopped stopped => stopped.Delay,
+                    SlotRevoked revoked => HungPrimary.TimeOf(state, before.Slots.GetValueOrDefault(revoked.Slot)),
+                    ResourceFailed failed => HungPrimary.TimeOf(state, before.Slots.GetValueOrDefault(failed.Slot)),
                     _ => null,
                 }
             );

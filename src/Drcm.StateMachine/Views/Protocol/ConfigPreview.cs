@@ -67,12 +67,14 @@ public sealed record DroppedLine(string Name, ImmutableArray<string> RunsOn, str
     {
         var (before, after) = (Topology.Of(current), Topology.Of(next));
         // A row with another nickname stands for the same resource.
-        var identities = Running(after).Select(r => after.Resources[r].Identity).ToHashSet(StringComparer.Ordinal);
+        var identities = Running(after)
+            .SelectMany(r => IdentityParts.Of(after.Resources[r].Identity))
+            .ToHashSet(StringComparer.Ordinal);
         ImmutableArray<ResourceId> dropped =
         [
             .. Running(before)
                 .Except(Running(after))
-                .Where(r => !identities.Contains(before.Resources[r].Identity))
+                .Where(r => !identities.IsSupersetOf(IdentityParts.Of(before.Resources[r].Identity)))
                 .Order(),
         ];
         return

@@ -368,106 +368,22 @@ public sealed record PairLine(
     /// <summary>Why the answering node may start nothing now, with the remedy; null if it may.</summary>
     public string? WhyNotAlone { get; init; }
 
-    /// <summary>True if the answering node would ask its default gateway, and has none.</summary>
+    /// <summary>True if the answering node would ask its default gateway, and has none that counts.</summary>
     public bool LacksRouter { get; init; }
+
+    /// <summary>True if <c>arbitration_ip</c> is not set, and the nodes have different default gateways or sites.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasTwoGateways { get; init; }
+
+    /// <summary>True if those gateways are no arbitrator. A pair that an earlier release has formed still asks them.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IgnoresGateways { get; init; }
 
     /// <summary>When the nodes found a split brain, in which both had continued alone; null if that was not within an
     /// hour.</summary>
     public DateTimeOffset? ConflictAt { get; init; }
-}
-
-/// <param name="Since">When <paramref name="Status"/> changed; null if it never did.</param>
-/// <param name="Reason">The sentence of the event that set the status.</param>
-/// <param name="Epoch">Log index of the node's newest <c>node.up</c>.</param>
-/// <param name="HeardMs">Milliseconds since the newest keep-alive from this node; null if none arrived, and for the
-/// answering node itself.</param>
-/// <param name="Applied">Applied index in the node's newest report; null without a report.</param>
-/// <param name="IsVoter">True if the node counts for leases and deaths now.</param>
-/// <param name="ConfigMatches">True if the node's cm.cfg is the configuration in force; null without a report.</param>
-public sealed record NodeLine(
-    string Name,
-    string Hostname,
-    string Address,
-    NodeStatus Status,
-    StandbyKind Standby,
-    bool IsActive,
-    bool IsWitness,
-    bool IsVoter,
-    DateTimeOffset? Since,
-    string Reason,
-    long Incarnation,
-    long Epoch,
-    double? HeardMs,
-    long? Applied,
-    bool? ConfigMatches
-)
-{
-    /// <summary>The paths to a node with several addresses. Empty for other nodes, and for the answering
-    /// node.</summary>
-    public ImmutableArray<PathLine> Paths
-    {
-        get => field.IsDefault ? [] : field;
-        init;
-    } = [];
-
-    /// <summary>Release of the node's daemon in its newest report; null without a report.</summary>
-    public string? Version { get; init; }
-
-    /// <summary>True if the node's release does not know features that the cluster uses. The node is then
-    /// refused.</summary>
-    public bool IsTooOld { get; init; }
-
-    /// <summary>True if the node's host runs the DataReel Cluster Manager.</summary>
-    public bool RunsOriginal { get; init; }
-
-    /// <summary>True if the configuration makes the node a voter. <see cref="IsVoter"/> follows, one voter at a
-    /// time.</summary>
-    public bool ShallVote { get; init; } = IsVoter;
-
-    /// <inheritdoc cref="NodeState.IsStranded"/>
-    public bool IsStranded { get; init; }
-
-    /// <summary>True if the node died again and again, so that nothing fails back to it.</summary>
-    public bool DelaysFailback { get; init; }
-
-    /// <summary>When failback resumes if the node stays up; null if it is not up, or if failback does not
-    /// wait.</summary>
-    public DateTimeOffset? FailbackWaitsUntil { get; init; }
-
-    /// <summary>Milliseconds for which this node has been silent at the answering node, if that is longer than D and it
-    /// is up in the log; otherwise null.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public double? SilentMs { get; init; }
-
-    /// <summary>The trouble of its own that the node reports, even if the log does not have it; null: none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Trouble { get; init; }
-
-    /// <summary>The voters that no longer renew the node's lease, although it is up in the log.</summary>
-    public ImmutableArray<string> ExpiredBy
-    {
-        get => field.IsDefault ? [] : field;
-        init;
-    } = [];
-
-    /// <summary>True if the node is up in the log, and not silent.</summary>
-    [JsonIgnore]
-    public bool IsUp => this is { Status: NodeStatus.Up, SilentMs: null };
-
-    [JsonIgnore]
-    public bool HasTrouble => Status == NodeStatus.Up && (Trouble is not null || Standby == StandbyKind.Trouble);
-
-    /// <summary>Why the status cannot count on the node although it is up in the log, as a clause; null: it
-    /// can.</summary>
-    [JsonIgnore]
-    public string? Doubt =>
-        this switch
-        {
-            { SilentMs: { } silence } => $"{Name} has been silent for {Words.Span(TimeSpan.FromMilliseconds(silence))}",
-            { HasTrouble: true } => $"{Name} has trouble of its own",
-            { ExpiredBy.IsEmpty: false } => $"{Name} is not acknowledged by {Words.List(ExpiredBy)}",
-            _ => null,
-        };
 }
 
 /// <param name="From">Address of the answering node.</param>

@@ -54,6 +54,9 @@ public sealed record DatabaseLine(
     /// <summary>True if commits wait for fewer copies than <c>sync=always</c> demands.</summary>
     public bool IsListTooShort { get; init; }
 
+    /// <inheritdoc cref="DatabaseOutlook.OnlySite"/>
+    public string? OnlySite { get; init; }
+
     /// <summary>The node to which the primary prepares a handover; null if there is none.</summary>
     public string? MovesTo { get; init; }
 
@@ -79,7 +82,7 @@ public sealed record DatabaseLine(
         return new DatabaseLine(
             seen.Slot.Resource.ToString(),
             seen.Primary?.Value,
-            view.IsAlways ? SyncMode.Always : SyncMode.Available,
+            row.Sync,
             view.Needed,
             database?.List.Needed ?? 0,
             seen.Primary is { } primary
@@ -93,6 +96,7 @@ public sealed record DatabaseLine(
         )
         {
             IsNew = database is null,
+            OnlySite = seen.OnlySite,
             HasAsyncCommits = seen.HasAsyncCommits,
             WhyCommitsWait = seen.WhyCommitsWait,
             Doubts = [.. DatabaseDoubts.Of(seen, state)],
@@ -142,6 +146,11 @@ public sealed record CopyLine(
     /// <summary>True for a replica that takes over only if an operator chooses it.</summary>
     public bool IsRemote { get; init; }
 
+    /// <summary>True for a replica at the primary's site, if the database has replicas at other sites. Commits wait for
+    /// it only in their place.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNeighbour { get; init; }
+
     /// <summary>The age of role and position in milliseconds if the node is silent; otherwise null.</summary>
     public double? SilentMs { get; init; }
 
@@ -156,13 +165,19 @@ public sealed record CopyLine(
             report is { End.Timeline: > 0 } ? report.End.ToString() : "",
             seen.BehindOf(node),
             report is { Replayed: > 0 } ? Math.Max(0, report.End.Position - report.Replayed) : 0,
-            report?.DelayMs,
+            // A replica behind a broken link takes its data for current until its connection times out.
+            report is null
+            || seen.IsStalled(report)
+                ? null
+                : report.DelayMs,
             report?.Copied,
             NoteOn(seen, node, state)
         )
         {
             PendingRestart = report?.Settings?.Pending is [_, ..] pending ? pending : null,
             IsRemote = seen.IsRemote(node),
+            IsNeighbour =
+                seen.State is { } known && node != known.Last.Node && seen.IsNeighbour(node) && seen.HasOtherSite,
             HasLowerLimit = report?.Settings?.HasLowerLimit == true,
             Differing = report?.Settings?.Differing is [_, ..] differing ? differing : null,
         };

@@ -43,6 +43,19 @@ public sealed class DrillPlanTests
         Assert.Empty(plan.Refusals(isForced: true));
     }
 
+    [Fact]
+    public async Task Plan_Site_NeedsAMoveToAnotherSite()
+    {
+        var nodes = Healthy.Nodes.Select(n => n with { Site = n.Name == "n3" ? "bergen" : "oslo" });
+        var status = Healthy with { Nodes = [.. nodes] };
+
+        var within = await PlanAsync(status, Moves, "site:oslo");
+        var away = await PlanAsync(status, Moves with { Owners = [new(Web, "n1", "n3")] }, "site:oslo");
+
+        Assert.StartsWith("No resource of site:oslo", Assert.Single(within.Obstacles), StringComparison.Ordinal);
+        Assert.Empty(away.Obstacles);
+    }
+
     [Theory]
     [InlineData("No quorum")]
     [InlineData("n1 is on standby already")]
@@ -81,10 +94,10 @@ public sealed class DrillPlanTests
         Assert.StartsWith(why, Assert.Single(plan.Refusals(isForced: true)), StringComparison.Ordinal);
     }
 
-    private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)
+    private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast, string name = "n1")
     {
         var options = new DrillOptions(
-            "n1",
+            name,
             [],
             TimeSpan.Zero,
             TimeSpan.Zero,

@@ -77,7 +77,7 @@ public sealed partial class SiteExampleTests
     {
         var losses = Losses
             .Of(new Imagined(PredictedView.AfterStart(definition), RunTimes.None, DateTimeOffset.UnixEpoch))
-            .ToLookup(l => Outcome(l.Answer), l => l.Node.Value, StringComparer.Ordinal);
+            .ToLookup(l => Outcome(l.Answer), l => l.Name, StringComparer.Ordinal);
         return string.Join(
             ' ',
             losses.Select(l => $"If {(losses.Count == 1 ? "any node" : string.Join(" or ", l))} is lost, {l.Key}.")

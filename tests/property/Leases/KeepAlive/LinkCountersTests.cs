@@ -29,5 +29,20 @@ public sealed class LinkCountersTests
         Assert.Equal(Seconds(expected), link.At(Seconds(lookedAt), Peer).Greatest);
     }
 
+    [Fact]
+    public void Least_BusyHost_IsTheShortestOfAtLeastTenSeconds()
+    {
+        var link = new LinkCounters();
+        for (var i = 0; i < 50; i++)
+            link.Answer(Seconds(1), Seconds(0.9));
+        Assert.Null(link.At(Seconds(1), Peer).Least);
+
+        for (var second = 2; second < 40; second++)
+            link.Answer(Seconds(second), Seconds(second == 5 ? 0.03 : 0.9));
+
+        Assert.Equal(Seconds(0.03), link.At(Seconds(40), Peer).Least);
+        Assert.Null(link.At(Seconds(100), Peer).Least);
+    }
+
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -43,6 +43,30 @@ public sealed class AloneStories
         Assert.Contains("operator ada", survivor.LastAnswer!.Value.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("10.1.0.1", false)]
+    [InlineData("10.2.0.1", true)]
+    public void OtherNodeIsLost_GatewaysDiffer_WaitsForAnOperator(string other, bool differ)
+    {
+        var world = Pair("plain-pair");
+        var survivor = world.Hosts[N1];
+        world
+            .Hosts[world.Log.Leader!.Value]
+            .Submit(WorldCluster.Configure(world.InForce with { ArbitrationAddresses = [] }));
+        survivor.SeeGateway("10.1.0.1");
+        world.Hosts[N2].SeeGateway(other);
+        world.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(differ, world.Truth.Pair!.GatewaysDiffer);
+
+        world.Hosts[N2].PowerOff(Long);
+        world.RunFor(Soon);
+        Assert.Equal(differ, RunsNothingExclusive(world, survivor));
+
+        survivor.ConfirmDown(N2);
+        Assert.True(world.RunUntil(() => RunsAll(world, survivor), Soon), world.Story);
+        Assert.Equal((true, differ), (world.Truth.Pair!.NeedsSharedGateway, world.Truth.Pair.GatewaysDiffer));
+    }
+
     [Fact]
     public void DeadNodeIsRemoved_TheOtherKeepsItsResourcesWithoutTheRouter()
     {

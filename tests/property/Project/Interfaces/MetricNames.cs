@@ -27,7 +27,17 @@ namespace Drcm.Property.Tests.Project.Interfaces;
 internal static partial class MetricNames
 {
     /// <summary>Labels whose values are numbers, or names from a cluster.</summary>
-    private static readonly string[] OpenLabels = ["node", "peer", "slot", "group", "database", "version", "le"];
+    private static readonly string[] OpenLabels =
+    [
+        "node",
+        "site",
+        "peer",
+        "slot",
+        "group",
+        "database",
+        "version",
+        "le",
+    ];
 
     public static async Task<List<string>> AllAsync()
     {
@@ -165,7 +175,7 @@ internal static partial class MetricNames
                 TimeSpan.Zero
             )
             {
-                Status = world.Status,
+                Status = world.Status with { Nodes = [.. world.Status.Nodes.Select(n => n with { Site = "oslo" })] },
                 Replicas = DatabaseStatus
                     .Readings(Shop(), LineOf(Shop()), world.State)
                     .ToLookup(reading => reading.Gauge),

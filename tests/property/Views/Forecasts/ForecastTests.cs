@@ -3,6 +3,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
@@ -425,6 +426,25 @@ public sealed class ForecastTests
 
         Assert.Equal(["start ip:web n2", "start service:web n2"], ForecastBench.Steps(result));
         Assert.Equal(bench.Cluster.State.Definition!.Timing.DeadAfter, result.Steps[0].At);
+    }
+
+    [Fact]
+    public void After_BackupLacksTheNetworkOfTheAddress_OnlyEarlierMembersStartThere()
+    {
+        var text = WithPostgres.Replace(", 24, eth0, /etc/drcm/resources/ipv4addr.sh", "", StringComparison.Ordinal);
+        var state = PredictedView.AfterStart(CmConfigReader.Read(text).Definition!);
+        var (view, n2) = (PredictedView.Of(state, DateTimeOffset.UnixEpoch), new NodeId("n2"));
+        var routed = view.Reports[n2].Report with { Links = [new LinkReport("auto:192.0.2.50", LinkFault.Missing)] };
+        view = view with { Reports = view.Reports.SetItem(n2, new HeardReport(routed, IsFresh: true)) };
+
+        var result = new Forecast(state, view, RunTimes.None).After(new WhatIf.NodeLost(N1));
+
+        Assert.True(result.IsSettled);
+        Assert.Equal(["start postgres:shop n2"], ForecastBench.Steps(result));
+        const string why =
+            "n2 has no address in the network of 192.0.2.50; give n2 such an address or, at a routed site, "
+            + "write one address for each network in [CM_IPADDRS]: '192.0.2.50|ADDRESS'";
+        Assert.Equal([why, why], result.Outages.Where(o => o.Ends is null).Select(o => o.Why));
     }
 
     private static string[] StepsWithoutN1(ClusterState state) =>

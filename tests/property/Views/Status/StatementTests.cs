@@ -1,6 +1,10 @@
 using Drcm.Simulation.Cluster;
+using Drcm.Simulation.Cluster.Postgres;
 using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
 using Xunit;
 
 namespace Drcm.Property.Tests.Views.Status;
@@ -67,6 +71,13 @@ public sealed class StatementTests
             }.StoryOf((ulong)seed)
         );
 
+    [Theory]
+    [InlineData(1210, 2)]
+    [InlineData(1344, 3)]
+    [InlineData(1215, 3)]
+    public void Run_DaemonRestartsAfterAnAddressWasReleased_Holds(int seed, int nodes) =>
+        Holds(new ClusterOptions { Nodes = nodes, IsPair = nodes == 2 }.StoryOf((ulong)seed));
+
     /// <summary>The new daemon releases first, and then reads a log in which its slots had earlier tokens.</summary>
     [Theory]
     [InlineData("wait")]
@@ -87,6 +98,29 @@ public sealed class StatementTests
         var world = Holds(new ClusterOptions { Nodes = 3 }.StoryOf(1) with { Steps = steps, Snapshots = 0 });
 
         Assert.Contains("outage", world.Statements!.Counts.Keys);
+    }
+
+    [Fact]
+    public void Outage_PrimaryHangs_IncludesTheTimeToDetectThat()
+    {
+        var world = new World(1, DatabaseCluster.Of(3, hasWitness: true), WorldRules.All);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var (leader, primary) = (world.Hosts[world.Log.Leader!.Value], new NodeId("n1"));
+        var view = leader.Core!.Seen(leader.Clock);
+        var report = view.Reports[primary].Report;
+        var hung = report with { Databases = [report.Databases[0] with { IsHung = true, IsUnable = true }] };
+        var (timer, state, first) = (new OutageTimer(), world.Truth, world.Log.Count);
+        timer.Skip(world.Now, state);
+
+        world.Log.Ask(new Observe(view with { Reports = view.Reports.SetItem(primary, new(hung, true)) }));
+        world.RunFor(TimeSpan.FromSeconds(3));
+
+        foreach (var (index, batch) in Enumerable.Range(first, world.Log.Count - first).Select(i => world.Log[i]))
+        {
+            var applied = Transition.Apply(state, index, batch);
+            timer.Applied(batch.At - DateTimeOffset.UnixEpoch, state = applied.State, applied.Events, _ => null);
+        }
+        Assert.InRange(timer.Read(world.Now)["group:shop"].TotalSeconds, 7, 9);
     }
 
     [Fact]

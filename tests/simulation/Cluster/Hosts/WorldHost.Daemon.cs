@@ -160,7 +160,7 @@ internal sealed partial class WorldHost
             return;
         if (Applied == Log.Count || _disk.IsFull(_world.Now))
             return;
-        if (Applied >= OnDisk && !Log.IsConnected(this))
+        if (Applied >= OnDisk && !Log.Reaches(this))
             return;
         // Which rows a recovery loses depends on the exact end of the host's own log.
         var readable =

@@ -21,6 +21,9 @@ internal sealed partial class WorldHost
     /// <summary>An operator says that the other host is switched off.</summary>
     public void ConfirmDown(NodeId peer) => Tell(core => IsConfirmed |= core.ConfirmPeerDown(Clock, peer) is null);
 
+    public void SeeGateway(string address) =>
+        Tell(core => core.Notice(Clock, (host, _) => host.GatewaysSeen([address])));
+
     void INodeEffects.Sample(long id)
     {
         var peer = _world.Hosts[_core!.Peer!.Value];

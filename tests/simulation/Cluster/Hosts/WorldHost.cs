@@ -285,7 +285,7 @@ internal sealed partial class WorldHost : INodeEffects
     /// it.</summary>
     private void HearOfLeader()
     {
-        if (_world.Hosts.Count > LeaseView.FullMeshNodesMax && Log.IsConnected(this))
+        if ((_world.Hosts.Count > LeaseView.FullMeshNodesMax || !_world.Sites.IsEmpty) && Log.Reaches(this))
             _core?.LeadershipChanged(Clock, _core.IsLeading, Log.Leader);
     }
 

@@ -131,7 +131,11 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
             return $"the log to name {node}, which has acknowledged rows after it was given up";
         if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: StreamState.Streaming }))
             return "all replicas to receive";
-        if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1)
+        var elsewhere = outlook.Nodes.Count(node => !outlook.View.Sites.AreTogether(node, primary));
+        if (
+            outlook.State!.Successors.Copies.Count
+            != (elsewhere >= outlook.View.Needed ? elsewhere : outlook.Nodes.Length - 1)
+        )
             return "all replicas to be successors";
         return world
             .Truth.Slots.Values.Where(s => !DiskCluster.Has(s.Id))

@@ -61,7 +61,7 @@ internal static class DatabaseStories
     }
 
     /// <summary>Faults are rarer than in other clusters, so that the replicas catch up between some of them.</summary>
-    private static FaultStep Next(SplitMix64 random, NodeId[] names, bool isPair)
+    public static FaultStep Next(SplitMix64 random, NodeId[] names, bool isPair)
     {
         var after = TimeSpan.FromMilliseconds(20 + random.Below(random.Chance(0.5) ? 500 : 3000));
         if (random.Below(100) < (isPair ? OwnShare / 2 : OwnShare))

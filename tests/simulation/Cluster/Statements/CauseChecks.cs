@@ -48,7 +48,7 @@ internal static class CauseChecks
         return finding.Code switch
         {
             "node-trouble" => host.Disk.IsFull(world.Now),
-            "node-silent" => isUnreachable,
+            "node-silent" or "site-link" => isUnreachable,
             "node-down" => isUnreachable || (host.Disk.IsFull(world.Now) && line.Trouble is not null),
             "node-expired" => isUnreachable || host.Disk.IsFull(world.Now),
             _ => null,

@@ -46,7 +46,7 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     public ClusterStatus StatusOf(WorldHost host)
     {
         var seen = host.Core!.SnapshotAt(host.Clock);
-        var leader = host.Log.IsConnected(host) ? host.Log.Leader?.Value : null;
+        var leader = host.Log.Reaches(host) ? host.Log.Leader?.Value : null;
         var definition = seen.State.Definition ?? host.Definition;
         var status = StatusBuilder.Of(new(host.Id, definition, DateTimeOffset.UnixEpoch + world.Now, leader), seen);
         // Simulated daemons do not write the configuration in force to their cm.cfg.

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Network;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 
@@ -17,11 +18,15 @@ internal sealed record ClientAddress(string Address, bool IsCertain)
         [
             .. from slot in Topology.Of(definition).Slots.Values
             where slot.Unit.Databases.Contains(database) || slot.Unit.Checks.Intersect(replicaChecks).Any()
-            let address = (slot.Resource as IpAddressDefinition)?.Address
+            let address = OnThisHost(slot.Resource as IpAddressDefinition)?.Address
             where address is not null
             select new ClientAddress(address, !slot.Unit.Members.Any(MayServeInstead)),
         ];
     }
+
+    /// <summary>The server need not listen on the addresses that a row has for other networks.</summary>
+    private static IpAddressDefinition? OnThisHost(IpAddressDefinition? ip) =>
+        ip is { HasSeveral: true } ? ip.In(BestEffort.Read(NetlinkAddresses.List, []).Select(a => a.Network)) : ip;
 
     private static bool IsOfReplica(CheckDefinition check, ResourceId database) =>
         CheckTarget.Parse(check.Target) is { Kind: CheckKind.Standby } target

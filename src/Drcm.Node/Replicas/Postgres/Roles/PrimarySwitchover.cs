@@ -16,9 +16,12 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
     /// few milliseconds.</summary>
     private const int LagBytesMax = 1 << 20;
 
-    /// <summary>Time for the target to receive the remaining WAL while clients are locked out. After it, the attempt
-    /// fails.</summary>
+    /// <summary>Time for the target to receive the remaining WAL while clients are locked out, in addition to two
+    /// round trips. After it, the attempt fails.</summary>
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>A target that needs longer to confirm WAL is stalled, not far away.</summary>
+    private static readonly TimeSpan RoundTripMax = TimeSpan.FromSeconds(1);
 
     /// <summary>The pause after a failed attempt, in which clients can work again.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
@@ -46,6 +49,9 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
         where application_name = $1 and state = 'streaming' and flush_lsn >= pg_current_wal_insert_lsn()
         """;
 
+    private const string HasReached =
+        "select 1 from pg_stat_replication where application_name = $1 and flush_lsn >= $2::pg_lsn";
+
     /// <summary>Ends the sessions of clients and autovacuum. Spares those that wait for synchronous replicas: ending
     /// one would make a commit visible that may be lost.</summary>
     private const string TerminateSessions = """
@@ -54,10 +60,21 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
           and wait_event is distinct from 'SyncRep'
         """;
 
+    /// <summary>Ends the sessions that have begun a statement since they were spared, which shows that replicas confirm
+    /// their commits. Over a far link, a busy session waits nearly all the time, and would be spared forever.</summary>
+    private const string TerminateBusySessions = """
+        select count(pg_terminate_backend(pid)) from pg_stat_activity
+        where backend_type = 'client backend' and application_name <> $1
+          and extract(epoch from query_start) > $2::float8
+        """;
+
     /// <summary>An empty commit that flushes the WAL. PostgreSQL sends only flushed WAL, and flushes the last records
     /// of ended sessions up to 0.2 s later.</summary>
     private const string FlushWal =
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
+
+    /// <summary>Writes nothing if all WAL is flushed. Otherwise a far target would never have the newest WAL.</summary>
+    private const string FlushRest = FlushWal + " where pg_current_wal_insert_lsn() > pg_current_wal_flush_lsn()";
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -93,12 +110,13 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
     /// one.</summary>
     private async Task<bool> TryAsync(CancellationToken cancellationToken)
     {
+        var timeout = CatchUpTimeout + (2 * await RoundTripAsync(cancellationToken));
         var isDone = false;
         try
         {
             if (Commands is not null)
                 await Commands.BeginAsync(cancellationToken);
-            return isDone = await EndSessionsAsync(cancellationToken);
+            return isDone = await EndSessionsAsync(timeout, cancellationToken);
         }
         finally
         {
@@ -106,8 +124,23 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
         }
     }
 
+    /// <summary>Measures how long the target takes to confirm new WAL; zero: it is stalled.</summary>
+    private async Task<TimeSpan> RoundTripAsync(CancellationToken cancellationToken)
+    {
+        _ = await session.AskAsync(FlushWal, cancellationToken);
+        var begun = Time.GetTimestamp();
+        var end = await session.OneAsync("select pg_current_wal_flush_lsn()::text", cancellationToken);
+        while (Time.GetElapsedTime(begun) is var waited && waited < RoundTripMax)
+        {
+            if (await session.OneAsync(HasReached, cancellationToken, targetName, end!) is not null)
+                return waited;
+            await Task.Delay(PollInterval, Time, cancellationToken);
+        }
+        return TimeSpan.Zero;
+    }
+
     /// <returns>False: the replica did not get the rest in time.</returns>
-    private async Task<bool> EndSessionsAsync(CancellationToken cancellationToken)
+    private async Task<bool> EndSessionsAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var begun = Time.GetTimestamp();
         var (isDone, targetHasAllWal) = (false, false);
@@ -116,10 +149,14 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
         _ = Posix.Kill(postmasterPid, DatabaseServer.Halt);
         try
         {
-            while (!isDone && Time.GetElapsedTime(begun) < CatchUpTimeout)
+            string? sparedAt = null;
+            while (!isDone && Time.GetElapsedTime(begun) < timeout)
             {
                 _ = await session.AskAsync(TerminateSessions, cancellationToken, DatabaseSession.Name);
-                _ = await session.AskAsync(FlushWal, cancellationToken);
+                sparedAt ??= await session.OneAsync("select extract(epoch from now())::text", cancellationToken);
+                if (Time.GetElapsedTime(begun) > CatchUpTimeout / 2)
+                    await session.AskAsync(TerminateBusySessions, cancellationToken, DatabaseSession.Name, sparedAt!);
+                _ = await session.AskAsync(FlushRest, cancellationToken);
                 for (var poll = 0; !isDone && poll < PollsPerRound; poll++)
                 {
                     await Task.Delay(PollInterval, Time, cancellationToken);

@@ -50,7 +50,8 @@ internal sealed class StalledReplicas
     )
     {
         IsNew = false;
-        foreach (var replica in list == SyncList.Closed ? [] : list.Copies)
+        // Replicas at the primary's site are not in the list, and may still be the target of a switchover.
+        foreach (var replica in list.Members.Union(flushed.Keys.Where(ReplicaName.HasSlot)))
             _ = _replicas.TryAdd(replica, default);
         foreach (var (replica, (flushedBefore, unconfirmedFor)) in _replicas.ToArray())
         {

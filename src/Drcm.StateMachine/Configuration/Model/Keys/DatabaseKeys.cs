@@ -19,7 +19,8 @@ internal static class DatabaseKeys
             d => d.Sync,
             (d, value) => d with { Sync = value },
             "What PostgreSQL commits do if too few replicas are left. available: they continue with the remaining "
-                + "replicas, or on the primary alone. always: they wait.",
+                + "replicas, or on the primary alone. always: they wait. sites: they wait, and only replicas outside "
+                + "of the primary's site count.",
             "always",
             level: FeatureLevel.Third
         ),
@@ -78,8 +79,8 @@ internal static class DatabaseKeys
             "remote",
             d => d.Remote,
             (d, value) => d with { Remote = value },
-            "PostgreSQL nodes at another site, separated by blanks; or none. They receive all commits, but no "
-                + "commit waits for them, and they take over only by hand.",
+            "PostgreSQL nodes or sites (site:NAME), separated by blanks; or none. They receive all commits, but "
+                + "no commit waits for them, and they take over only by hand.",
             "none"
         ),
         Of(
@@ -134,7 +135,7 @@ internal static class DatabaseKeys
     ];
 
     private static KeyType<SyncMode> SyncWords =>
-        KeyTypes.Word(("available", SyncMode.Available), ("always", SyncMode.Always));
+        KeyTypes.Word(("available", SyncMode.Available), ("always", SyncMode.Always), ("sites", SyncMode.Sites));
 
     private static KeyType<ReplicationTls> TlsWords =>
         KeyTypes.Word(

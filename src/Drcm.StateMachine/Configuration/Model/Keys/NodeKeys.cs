@@ -68,6 +68,30 @@ internal static class NodeKeys
             "voter = 1",
             has: n => n.IsActive
         ),
+        new DescribedKey<NodeDefinition>("site", FeatureLevel.Fifth)
+        {
+            Type = "name",
+            Default = "a site of its own",
+            Written = n => n.Site.Length > 0 ? [n.Site] : [],
+            Stored = (stored, key, n) => n with { Site = stored.Optional(key) ?? "" },
+            Meaning =
+                "Nodes with the same site can fail together: a data centre, a room, or the server under several "
+                + "virtual machines (docs/sites.md).",
+            Example = "site = oslo",
+            Change = KeyChange.AtOnce,
+        },
+        new DescribedKey<NodeDefinition>("behind_nat", FeatureLevel.Fifth)
+        {
+            Type = "1 or 0",
+            Default = "0",
+            Written = n => n.IsBehindNat ? ["1"] : [],
+            Stored = (stored, key, n) => n with { IsBehindNat = stored.Optional(key) == "1" },
+            Meaning =
+                "1: keep_alive_ip is a public address whose ports are forwarded to the host, as for a witness in a "
+                + "cloud. This node then listens on all interfaces.",
+            Example = "behind_nat = 0",
+            Change = KeyChange.Restart,
+        },
         Keep("services", "services continue", n => n.KeepServices, (n, value) => n with { KeepServices = value }),
         Keep(
             "filesystems",

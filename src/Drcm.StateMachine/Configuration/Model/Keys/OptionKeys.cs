@@ -265,7 +265,7 @@ internal static class OptionKeys
             options,
             "probe",
             $"the script of {resource.Id} needs netmask and interface",
-            "add them to its row"
+            resource is IpAddressDefinition { HasSeveral: true } ? "remove probe" : "add them to its row"
         );
 
     private static bool HasCatchUp(KeyValues options, ResourceDefinition resource) =>

@@ -12,6 +12,9 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>What commits do when too few replicas are left.</summary>
     public SyncMode Sync { get; init; }
 
+    /// <summary>Commits wait rather than use too few replicas.</summary>
+    public bool IsStrict => Sync != SyncMode.Available;
+
     /// <summary>How many replicas have to flush a commit before it is acknowledged.</summary>
     public int SyncCopies { get; init; } = 1;
 
@@ -77,6 +80,9 @@ public enum SyncMode
 
     /// <summary>Commits wait until enough replicas have them.</summary>
     Always,
+
+    /// <summary>Commits wait until enough replicas outside of the primary's site have them.</summary>
+    Sites,
 }
 
 /// <summary><c>replication_tls</c> of a database. Each value includes those before it.</summary>
@@ -93,4 +99,10 @@ public enum ReplicationTls
 
     /// <summary>The certificate is for the host name of its node.</summary>
     VerifyFull,
+}
+
+public static class SyncModes
+{
+    /// <summary>The value of <c>sync</c> in cm.cfg.</summary>
+    public static string Word(this SyncMode sync) => sync.ToString().ToLowerInvariant();
 }

@@ -108,11 +108,10 @@ public abstract record ResourceDefinition
     /// <summary>True if a script reports whether the resource runs. Otherwise, only its processes show it.</summary>
     public bool AnswersStatus => ScriptFor(ScriptAction.Status) is not null;
 
-    /// <summary>The address that the guard itself removes from the interfaces of the host; empty if there is
-    /// none.</summary>
-    public virtual string HeldAddress => "";
+    /// <summary>The addresses that the guard itself removes from the interfaces of the host.</summary>
+    public virtual ImmutableArray<string> HeldAddresses => [];
 
-    /// <summary>The interfaces from which the guard removes <see cref="HeldAddress"/>; empty for all
+    /// <summary>The interfaces from which the guard removes <see cref="HeldAddresses"/>; empty for all
     /// interfaces.</summary>
     public virtual ImmutableArray<string> HeldOn => [];
 

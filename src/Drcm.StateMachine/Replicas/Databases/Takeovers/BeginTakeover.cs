@@ -19,7 +19,10 @@ internal static class BeginTakeover
         if (!Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
             return null;
         return new ReasonedEvent(
-            new DatabaseTakeoverBegun(database.Name, database.Last.At),
+            new DatabaseTakeoverBegun(database.Name, database.Last.At)
+            {
+                Delay = view.Of(database.Last.Node) is { IsHung: true } ? view.HangTimeout : default,
+            },
             $"{why}: its replicas report how much they have{DatabaseView.LostSlotsClause(view.Of(database.Last.Node))}"
         );
     }

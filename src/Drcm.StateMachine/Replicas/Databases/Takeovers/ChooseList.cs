@@ -25,13 +25,21 @@ internal static class ChooseList
         ];
         // A takeover would wait for a replica that cannot detach. It still protects the commits if no other one does.
         string[] able = [.. all.Except(view.Copies.Where(c => c.Report.CannotAnswer).Select(c => c.Report.Copy))];
-        var list = view.ListOf(able.Length >= view.Needed ? able : all);
-        if (list == database.List || (view.IsAlways && list.Needed < view.Needed))
+        var list = view.ListOf(BySite(able).Length >= view.Needed ? BySite(able) : BySite(all));
+        if (view.IsAlways && list.Needed < view.Needed)
+        {
+            var isForbidden =
+                view.NeedsOtherSite && OtherSiteFirst.NeighboursIn(view, database.Last.Node, database.List) > 0;
+            list = isForbidden ? SyncList.Closed : database.List;
+        }
+        if (list == database.List)
             return null;
         return new ReasonedEvent(
             new DatabaseListChanged(database.Name, database.ListAt, list),
             $"commits of {database.FullName} on {database.Last.Node} wait for {list}"
         );
+
+        string[] BySite(string[] ready) => OtherSiteFirst.Among(view, database.Last.Node, ready, database.List);
     }
 
     /// <summary>The list with which a database begins. No replica has the data yet.</summary>

@@ -131,12 +131,14 @@ internal static class ChoosePrimary
         var history = database.Promotions.Add(new Promotion(database.TakeoverAt, chosen.Node, own.Copy, own.End));
         // A replica that has not reported may have WAL of its own, and would confirm what it does not have.
         // After an accepted loss, all others are replaced.
-        var ready = view.ListOf(
-            answers
+        string[] following =
+        [
+            .. answers
                 .Where(a => a != chosen && !database.IsLossAccepted && view.MayBeSynchronous(a))
                 .Where(a => Lineage.Contains(history, a.Report.End))
-                .Select(a => a.Report.Copy)
-        );
+                .Select(a => a.Report.Copy),
+        ];
+        var ready = view.ListOf(OtherSiteFirst.Among(view, chosen.Node, following, SyncList.Nobody));
         return view.IsAlways && ready.Needed < view.Needed ? SyncList.Closed : ready;
     }
 }

@@ -60,7 +60,10 @@ public sealed record DatabaseOutlook(
         {
             if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody)
                 return null;
-            NodeId[] others = [.. Nodes.Where(n => n != primary && !IsRemote(n))];
+            NodeId[] others =
+            [
+                .. Nodes.Where(n => n != primary && !IsRemote(n) && !(View.NeedsOtherSite && IsNeighbour(n))),
+            ];
             string[] faults =
             [
                 .. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}",
@@ -73,7 +76,7 @@ public sealed record DatabaseOutlook(
             var isShortListSatisfied = State.List.IsShorterThan(View.Needed) && confirmingInList >= State.List.Needed;
             return confirming.Length >= View.Needed || isShortListSatisfied
                 ? null
-                : $"commits of {State.FullName} wait, because sync is always: "
+                : $"commits of {State.FullName} wait, because sync is {(View.NeedsOtherSite ? "sites" : "always")}: "
                     + (faults is [] ? "it is listed on too few nodes" : string.Join(", ", faults));
         }
     }
@@ -81,6 +84,15 @@ public sealed record DatabaseOutlook(
     /// <summary>Commits wait for fewer replicas than <c>sync=always</c> demands, because an earlier release has left
     /// that list.</summary>
     public bool IsListTooShort => Primary is not null && View.IsAlways && State!.List.IsShorterThan(View.Needed);
+
+    /// <summary>The primary's site, if only that site may have the newest commits although the database has replicas
+    /// elsewhere; otherwise null.</summary>
+    public string? OnlySite =>
+        Primary is { } primary
+        && HasOtherSite
+        && OtherSiteFirst.NeighboursIn(View, primary, State!.Successors) >= State.Successors.Needed
+            ? View.Sites.Of(primary)
+            : null;
 
     /// <summary>A setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits => Primary is { } primary && View.Of(primary)!.HasAsyncCommits;
@@ -127,7 +139,15 @@ public sealed record DatabaseOutlook(
         if (!IsDecidable)
             return "would have no quorum";
         var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
-        if (State.Successors.Copies.Contains(report.Copy) && Succession.CoversAllCommits(State, answering))
+        // A neighbour takes over if it has as much WAL as the synchronous replicas, and otherwise one of those does.
+        var isCandidate =
+            State.Successors.Copies.Contains(report.Copy)
+            || (
+                IsNeighbour(node)
+                && report.Receipt != StreamState.Lost
+                && Nodes.Any(n => !IsNeighbour(n) && WhyNotSuccessor(n) is null)
+            );
+        if (isCandidate && Succession.CoversAllCommits(State, answering))
             return null;
         return report.Receipt == StreamState.Lost ? NotStreamingClause : "may lack the newest rows";
     }
@@ -154,9 +174,15 @@ public sealed record DatabaseOutlook(
         return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
     }
 
+    /// <summary>A node outside of the last primary's site may confirm commits.</summary>
+    internal bool HasOtherSite => Nodes.Any(node => !IsNeighbour(node) && !IsRemote(node));
+
+    internal bool IsNeighbour(NodeId node) => View.Sites.AreTogether(node, State!.Last.Node);
+
     private string NotStreamingClause => $"does not receive from {State!.Last.Node}";
 
-    private bool IsStalled(ReplicaReport report) => View.Serving(State!)?.Stalled.Contains(report.Copy) == true;
+    internal bool IsStalled(ReplicaReport report) =>
+        State is not null && View.Serving(State)?.Stalled.Contains(report.Copy) == true;
 
     private string? WhyNotConfirming(NodeId node) =>
         !View.Up.Contains(node) || View.WithoutCopy.Contains(node) ? WhyNotSuccessor(node)

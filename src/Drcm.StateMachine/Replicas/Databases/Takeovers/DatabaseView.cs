@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
@@ -32,6 +33,14 @@ public sealed record DatabaseView
     /// <summary>Commits wait if there are fewer replicas (<c>sync=always</c>). Otherwise the primary continues with
     /// those that are left.</summary>
     public bool IsAlways { get; init; }
+
+    /// <summary>Replicas at the primary's site never confirm a commit (<c>sync=sites</c>).</summary>
+    public bool NeedsOtherSite { get; init; }
+
+    public Sites Sites { get; init; } = Sites.None;
+
+    /// <summary>How long a server has been silent when it is reported as hung; zero before feature level 5.</summary>
+    public TimeSpan HangTimeout { get; init; }
 
     /// <summary>The database is in maintenance: no takeover begins.</summary>
     public bool IsMaintained { get; init; }

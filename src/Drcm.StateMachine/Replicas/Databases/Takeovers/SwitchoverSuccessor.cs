@@ -15,7 +15,9 @@ internal static class SwitchoverSuccessor
 
     /// <summary>Why the node cannot be the target, as a clause for an operator; null: it can.</summary>
     /// <param name="report">The newest report of the node about its replica; null: none is known.</param>
-    public static string? WhyNot(DatabaseState database, NodeId node, ReplicaReport? report)
+    /// <param name="isNeighbour">It is at the primary's site. Commits do not wait for it, but a switchover
+    /// does.</param>
+    public static string? WhyNot(DatabaseState database, NodeId node, ReplicaReport? report, bool isNeighbour = false)
     {
         var (name, primary) = (database.FullName, database.Last.Node);
         if (WhyNobody(database) is { } why)
@@ -32,7 +34,10 @@ internal static class SwitchoverSuccessor
             return $"{node} has an error in its settings of {name}";
         if (report.Receipt == StreamState.Lost || report.Entry != database.Last.At)
             return $"{node} does not receive {name} from {primary}";
-        if (!database.Successors.Copies.Contains(report.Copy))
+        if (
+            !database.Successors.Copies.Contains(report.Copy)
+            && !(isNeighbour && report.Receipt == StreamState.Streaming)
+        )
             return $"{node} may not have all rows of {name} yet";
         return report.Unreplayed > UnreplayedMax
             ? $"{node} still has to replay {Megabytes(report.Unreplayed)} of {name}"

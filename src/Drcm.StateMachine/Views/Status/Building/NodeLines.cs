@@ -9,7 +9,11 @@ internal static class NodeLines
 {
     /// <param name="digest">Of the configuration in force; null: there is none.</param>
     public static ImmutableArray<NodeLine> Of(DaemonFacts daemon, NodeSnapshot seen, string? digest) =>
-        [.. daemon.Definition.Nodes.Select(node => WithReports(Node(daemon, seen, node, digest), seen))];
+        [
+            .. daemon.Definition.Nodes.Select(node =>
+                WithRoundTrip(WithReports(Node(daemon, seen, node, digest), seen), daemon, seen)
+            ),
+        ];
 
     /// <summary>Whether a node's own file equals the configuration in force; null: unknown.</summary>
     public static bool? Matches(string? inForce, string? own) => inForce is null || own is null ? null : own == inForce;
@@ -33,6 +37,21 @@ internal static class NodeLines
             SilentMs = seen.Silent.TryGetValue(id, out var silence) ? Milliseconds(silence) : null,
             ExpiredBy = [.. expiredBy.Select(voter => voter.Value)],
         };
+    }
+
+    private static NodeLine WithRoundTrip(NodeLine line, DaemonFacts daemon, NodeSnapshot seen)
+    {
+        if (seen.Links.FirstOrDefault(link => link.To.Value == line.Name)?.Least is not { } time)
+            return line;
+        line = line with { RoundTripMs = Milliseconds(time) };
+        var (trip, timing) = (new RoundTrip(time), daemon.Definition.Timing);
+        return daemon.StartTiming is { } used && !(trip.Fits(used) && trip.Fits(timing))
+            ? line with
+            {
+                RoundTripRemedy = trip.Remedy(timing),
+                IsTooFar = trip.IsTooLong(used),
+            }
+            : line;
     }
 
     private static NodeLine Node(DaemonFacts daemon, NodeSnapshot seen, NodeDefinition node, string? digest)
@@ -63,6 +82,7 @@ internal static class NodeLines
                 state?.OriginalSince is not null
                 || (state?.Status != NodeStatus.Up && seen.Originals.Contains(node.Id)),
             IsTooOld = heard?.Report.Level < seen.State.Level,
+            Site = node.Site.Length > 0 ? node.Site : null,
             ShallVote = node.IsVoter,
             IsStranded = state?.IsStranded == true,
             DelaysFailback = state?.DelaysFailback == true,

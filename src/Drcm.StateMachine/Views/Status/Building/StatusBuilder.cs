@@ -11,6 +11,8 @@ public static class StatusBuilder
 {
     public static ClusterStatus Of(DaemonFacts daemon, NodeSnapshot seen)
     {
+        if (Pairs.IgnoresGateways(seen.State))
+            daemon = daemon with { LacksRouter = true };
         var (state, definition, now) = (seen.State, daemon.Definition, daemon.Now);
         var digest = state.Definition is null ? null : ConfigDigest.OfText(state.DefinitionText);
         var nodes = NodeLines.Of(daemon, seen, digest);
@@ -145,6 +147,8 @@ public static class StatusBuilder
         {
             WhyNotAlone = seen.WhyNotAlone,
             LacksRouter = daemon.LacksRouter,
+            HasTwoGateways = Pairs.HasTwoGateways(seen.State),
+            IgnoresGateways = Pairs.IgnoresGateways(seen.State),
         };
     }
 

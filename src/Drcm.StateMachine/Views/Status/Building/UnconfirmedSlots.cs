@@ -40,13 +40,15 @@ internal static class UnconfirmedSlots
         // A recovery has a quorum before the other nodes have reported what they released.
         if (seen.RecentReportOf(owner.Id) is not { } report)
             return isTrusted && status.Recovery is not { Missing.IsEmpty: false } ? [] : owned;
-        if (report.Incarnation != owner.Incarnation || report.Applied < owner.StartedAt)
+        var isNewHere = report.Incarnation != owner.Incarnation || report.Applied < owner.StartedAt;
+        if (report.Inherited is not null || (isNewHere && report.Level < FeatureLevel.Fifth))
         {
             // A daemon that has not read of its own start does not know yet what it has. A quick restart stops nothing.
             var isQuick = isTrusted && report.BootId == owner.BootId;
             // What depends on an exclusive resource is released with it.
             var hasReleased = !report.HoldsExclusive && owned.Any(slot => IsExclusive(seen.State, slot));
-            return isQuick && !hasReleased ? [] : owned;
+            var lacksSome = report.Inherited < owned.DistinctBy(slot => slot.Id.Resource).Count();
+            return isQuick && !hasReleased && !lacksSome ? [] : owned;
         }
         var reported = report.Slots.ToLookup(slot => slot.Slot);
         var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);

@@ -43,6 +43,11 @@ public static class DatabaseFindings
                 yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
             foreach (var behind in RemoteBehind(status, line))
                 yield return behind;
+            if (
+                line is { OnlySite: { } site, WhyCommitsWait: null }
+                && (line.IsUncertain || line.WhyNoSuccessor is null)
+            )
+                yield return AtOneSite(line, site, slots);
             if (ShortList(line) is { } gap)
                 yield return new(HealthLevel.Good, "sync-too-short", slots, gap);
             if (line.Primary is not null && PendingRestart(line) is { } pending)
@@ -107,6 +112,27 @@ public static class DatabaseFindings
                 )),
             };
     }
+
+    private static Finding AtOneSite(DatabaseLine line, string site, ImmutableArray<string> slots) =>
+        new(
+            HealthLevel.Degraded,
+            "one-site",
+            slots,
+            $"New rows of {line.Database} may be at the site {site} only, " + "so no other site can take it over"
+        )
+        {
+            Incidents = line.IsUncertain
+                ? []
+                : slots
+                    .Take(1)
+                    .Select(slot => new Incident(
+                        IncidentKind.NoStandby,
+                        slot,
+                        null,
+                        "no other site can take over " + $"{line.Database} from {site}",
+                        "too few replicas there confirm its commits"
+                    )),
+        };
 
     /// <summary>A node that is down, or that reports a problem with its copy, has a finding of its own.</summary>
     private static IEnumerable<Finding> RemoteBehind(ClusterStatus status, DatabaseLine line) =>

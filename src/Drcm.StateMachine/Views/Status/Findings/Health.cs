@@ -67,6 +67,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         var slots = status.Slots.Where(slot => !slot.IsRetired).ToList();
         var running = slots.Count(slot => slot.IsRunning);
         var away = slots.Count(slot => slot.IsRunning && slot.Owner != slot.Home);
+        var unseen = SiteLink.Broken(status).Any() ? slots.Count(slot => slot.IsUnconfirmed) : 0;
         var word = Of(status).Level switch
         {
             HealthLevel.Good => status.ClusterStop is null ? "HEALTHY" : "STOPPED",
@@ -80,7 +81,8 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
         return $"{word}: {active.Count(node => node.IsUp)} of {Count(active.Count, "node")} up, "
             + $"{running} of {Count(slots.Count, "resource")} running"
-            + (away > 0 ? $", {away} of them on a backup node" : "");
+            + (away > 0 ? $", {away} of them on a backup node" : "")
+            + (unseen > 0 ? $", {unseen} not visible from this site" : "");
     }
 
     /// <summary>The slot continues on a node that is down, because drcm has left it running there.</summary>
@@ -120,6 +122,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             .. NodeFindings.Of(status),
             .. SilenceFindings.Of(status),
             .. MountFindings.Of(status),
+            .. DistanceFindings.Of(status),
             .. ReachFindings.OfCopies(status),
             .. ReachFindings.OfLinks(status),
             .. UnfitFindings.Of(status),

@@ -151,12 +151,22 @@ internal static class NodeFindings
                     ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
                 : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
-            yield return Several("node-down", down, "down", remedy) with
+            yield return Several("node-down", down, $"down{WholeSites(status, down)}", remedy) with
             {
                 Incidents = alike.Select(node => Down(status, node)),
             };
         }
     }
+
+    /// <summary>A clause that names the sites all of whose nodes are among these; empty: there is none.</summary>
+    private static string WholeSites(ClusterStatus status, ImmutableArray<string> down) =>
+        string.Concat(
+            from node in status.Nodes
+            where node is { Site: not null, IsActive: true }
+            group node.Name by node.Site into site
+            where site.All(down.Contains)
+            select $", the whole site {site.Key}"
+        );
 
     private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)
     {

@@ -15,9 +15,24 @@ internal static class SilenceFindings
         if (!status.Cluster.HasQuorum)
             yield break;
         var silent = NodesWith(status, node => node.SilentMs is not null);
+        SiteLink[] links = [.. SiteLink.Broken(status)];
+        foreach (var link in links)
+            yield return link.Finding;
         foreach (var node in status.Nodes)
         {
-            if (node.SilentMs is not null)
+            // What a silent node owns is in doubt, whatever the cause.
+            var isSettled = node.SilentMs is null
+                ? CanHaveLease(status, node)
+                : status.Slots.All(s => s.Owner != node.Name);
+            var broken = Array.Find(links, link => link.Nodes.Contains(node.Name));
+            if (isSettled && broken is not null)
+                continue;
+            if (node.SilentMs is not null && broken is not null)
+                yield return Silent(status, node) with
+                {
+                    Remedy = $"run drcm status on {broken.Through}",
+                };
+            else if (node.SilentMs is not null)
                 yield return Silent(status, node);
             else if (!node.ExpiredBy.IsEmpty)
                 yield return Expired(status, node);

@@ -45,7 +45,7 @@ public sealed partial class PrometheusTests
         await Assert.AllAsync(panels, expression => prometheus.QueryAsync(expression, Ended));
         var rules = await prometheus.RulesAsync(Ended);
         Assert.All(rules, r => Assert.True(r.Health == "ok", $"{r.Name}: {r.Health} {r.Error}"));
-        var used = Names(panels.Concat(rules.Select(r => r.Query))).Where(name => !IsOfReplicas(name));
+        var used = Names(panels.Concat(rules.Select(r => r.Query))).Where(name => !IsAbsent(name));
         await Assert.AllAsync(used, name => HasValueAsync(prometheus, name, $"last_over_time({name}[1h])"));
         await CheckScrapeAsync(cluster);
         // Checks the check itself: it has to fail for a name that does not exist.
@@ -136,8 +136,9 @@ public sealed partial class PrometheusTests
             Ended
         );
 
-    /// <summary>This cluster has no replicated data. <see cref="DashboardStories"/> has a database.</summary>
-    private static bool IsOfReplicas(string name) => name.Split('_') is ["drcm", "database" or "disk" or "sync", ..];
+    /// <summary>This cluster has no sites or replicas. <see cref="DashboardStories"/> has a database.</summary>
+    private static bool IsAbsent(string name) =>
+        name == "drcm_node_site_info" || name.Split('_') is ["drcm", "database" or "disk" or "sync", ..];
 
     private static string HttpOf(LoopbackCluster cluster, int node) => $"{cluster.Address(node)}:{cluster.HttpPort}";
 

@@ -22,11 +22,13 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             Fields = ["nickname", "address", "netmask", "interface", "resource_script"],
             Remark =
                 "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, "
-                + "or 'eth0|eth1' for the first one that is up.",
+                + "or 'eth0|eth1' for the first one that is up. A row without netmask and interface may have one "
+                + "address for each network: '10.1.0.50|10.2.0.50'.",
             IsAlwaysExclusive = true,
             CanBeSeen = true,
             Fault = v =>
-                !Addresses.TryNormalize(v[1], out _)
+                AddressList.Is(v[1]) ? AddressList.Fault(v[1], v[2], v[3], v[4])
+                : !Addresses.TryNormalize(v[1], out _)
                     ? ($"{Diagnostic.Shown(v[1])} is not an IP address", "write a literal IPv4 or IPv6 address")
                 : v[2] == Auto ? FaultOfAuto(v[1], v[3], v[4])
                 : !Addresses.IsNetmask(v[2], v[1])
@@ -39,7 +41,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
                 new IpAddressDefinition
                 {
                     Id = id,
-                    Address = v[1],
+                    Address = AddressList.Bare(v[1]),
                     Netmask = v[2],
                     Interface = v[3],
                     Script = v[4],
@@ -50,7 +52,20 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             StandIn = s => [$"198.18.{s.Number / 250}.{(s.Number % 250) + 1}", "32", "lo", s.Script],
         };
 
+    /// <summary>One address, or one for each network: <c>10.1.0.50|10.2.0.50</c>. To get single addresses, use
+    /// <see cref="Choices"/> or <see cref="In"/>.</summary>
     public required string Address { get; init; }
+
+    /// <summary>The row has one address for each network, and is <see cref="IsAuto"/>. Its owner holds all of them,
+    /// and adds one to its host.</summary>
+    public bool HasSeveral => AddressList.Is(Address);
+
+    /// <summary>The row once for each of its addresses.</summary>
+    public ImmutableArray<IpAddressDefinition> Choices() =>
+        HasSeveral ? [.. NormalAddresses.Select(one => this with { Address = one })] : [this];
+
+    /// <summary>The addresses of the row in their normal spelling.</summary>
+    internal IEnumerable<string> NormalAddresses => Address.Split(AddressList.Separator).Select(Normal);
 
     /// <summary>Dotted mask or prefix length, as written.</summary>
     public required string Netmask { get; init; }
@@ -71,32 +86,57 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>The suitable interfaces as one name: <c>eth1</c>, <c>eth0|eth1</c>. Rows with the same interfaces are
     /// reachable or unreachable together. <c>auto:ADDRESS</c> stands for the interface that each host finds.</summary>
     public string Link =>
-        IsAuto ? $"{Auto}:{NormalAddress}"
+        IsAuto ? AutoLink
         : string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all
         : all[..LinkCharsMax];
 
-    /// <summary>The address in the <see cref="Link"/> of a row without an interface; null for other links.</summary>
+    /// <summary>A long list loses its last addresses. The name stays unique, because rows share no address.</summary>
+    private string AutoLink
+    {
+        get
+        {
+            var all = $"{Auto}:{NormalAddress}";
+            return all.Length <= LinkCharsMax ? all : all[..all.LastIndexOf(AddressList.Separator, LinkCharsMax)];
+        }
+    }
+
+    /// <summary>The addresses in the <see cref="Link"/> of a row without an interface; null for other links.</summary>
     public static string? AddressIn(string link) => link?.Split(':', 2) is [Auto, var address] ? address : null;
 
-    /// <summary>The row with netmask and interface on a host with these networks; null if none of them fits.</summary>
+    /// <summary>The row with one address, netmask and interface on a host with these networks; null if none of them
+    /// fits.</summary>
     public IpAddressDefinition? In(IEnumerable<HostNetwork> networks) =>
-        !IsAuto ? this
-        : HostNetwork.For(IPAddress.Parse(Address), networks) is { } found
-            ? this with
-            {
-                Netmask = $"{found.PrefixLength}",
-                Interface = found.Interface,
-            }
-        : null;
+        IsAuto ? ChoicesIn(networks).FirstOrDefault() : this;
+
+    /// <summary>The <see cref="Choices"/> that fit a host, with netmask and interface. The smallest network comes
+    /// first; among equal ones, the order of the row decides.</summary>
+    public IEnumerable<IpAddressDefinition> ChoicesIn(IEnumerable<HostNetwork> networks)
+    {
+        if (!IsAuto)
+            return [this];
+        var choices = Choices();
+        var floating = choices.Select(one => IPAddress.Parse(one.Address)).ToList();
+        var own = networks.Where(network => !floating.Contains(network.Own));
+        List<(IpAddressDefinition Row, int Bits)> fitting = [];
+        foreach (var (one, address) in choices.Zip(floating))
+        {
+            if (HostNetwork.For(address, own) is { Interface: var device, PrefixLength: var bits })
+                fitting.Add((one with { Netmask = $"{bits}", Interface = device }, bits));
+        }
+        return fitting.OrderByDescending(fit => fit.Bits).Select(fit => fit.Row);
+    }
 
     /// <summary>Why a row without an interface cannot start on a host; null if it can.</summary>
     public (string What, string Remedy)? FaultIn(IEnumerable<HostNetwork> networks) =>
         In(networks) is { } placed
-            ? UnusableAddress.Fault(Address, placed.Netmask)
-            : (
-                $"this host has no address in the network of {Address}",
-                $"correct the address, or add netmask and interface to its row: {Id.Nickname}, {Address}, 24, eth0"
-            );
+            ? UnusableAddress.Fault(placed.Address, placed.Netmask)
+            : ($"this host has no address in the network of {AddressList.InWords(Address)}", NetworkRemedy);
+
+    private string NetworkRemedy =>
+        HasSeveral
+            ? "correct the row, or add an address in a network of this host to it"
+            : $"correct the address. At a routed site, write one for each network: {Id.Nickname}, '{Address}|ADDRESS'. "
+                + $"If this host is attached to that network, write: {Id.Nickname}, {Address}, 24, eth0";
 
     private const int LinkCharsMax = 100;
 
@@ -108,10 +148,11 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     /// <summary>The address without its interfaces. Releases of the first feature level refuse a second row with the
     /// same address.</summary>
-    private string FirstIdentity => $"ip:{NormalAddress}";
+    private string FirstIdentity =>
+        HasSeveral ? string.Join(AddressList.Separator, NormalAddresses.Select(a => $"ip:{a}")) : $"ip:{NormalAddress}";
 
     internal override ImmutableArray<string> Claims =>
-        IsLinkLocal ? [.. Devices.Select(d => $"{FirstIdentity}%{d}")] : [FirstIdentity];
+        IsLinkLocal ? [.. Devices.Select(d => $"{FirstIdentity}%{d}")] : [.. IdentityParts.Of(FirstIdentity)];
 
     /// <summary>True for an IPv6 address of fe80::/10. Each interface may have the same one.</summary>
     public bool IsLinkLocal => Addresses.IsLinkLocal(Address);
@@ -124,11 +165,13 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             .GroupBy(ip => ip.FirstIdentity, StringComparer.Ordinal)
             .Any(g => g.Skip(1).Any());
 
-    private string NormalAddress => Addresses.TryNormalize(Address, out var one) ? one : Address;
+    private string NormalAddress => HasSeveral ? string.Join(AddressList.Separator, NormalAddresses) : Normal(Address);
+
+    private static string Normal(string address) => Addresses.TryNormalize(address, out var one) ? one : address;
 
     public override string Summary => IsAuto ? Address : $"{Interface} {Address}/{Netmask}";
 
-    public override string HeldAddress => Address;
+    public override ImmutableArray<string> HeldAddresses => HasSeveral ? [.. NormalAddresses] : [Address];
 
     public override ImmutableArray<string> HeldOn => Devices;
 
@@ -161,7 +204,24 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length.
     /// Otherwise, drcm itself has added it.</summary>
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host) =>
-        (In(NetworksOf(host)) ?? this).CheckNamed(sources, host).Concat(base.Check(sources, host));
+        Choices()
+            .SelectMany(one => (one.In(NetworksOf(host)) ?? one).CheckNamed(sources, host))
+            .Concat(CheckUnused(sources, host))
+            .Concat(base.Check(sources, host));
+
+    /// <summary>Reports two addresses in one network, because their author may expect both to run.</summary>
+    private IEnumerable<Diagnostic> CheckUnused(SourceMap sources, IHostFacts host) =>
+        Choices()
+            .GroupBy(one => HasSeveral ? HostNetwork.For(IPAddress.Parse(one.Address), NetworksOf(host)) : null)
+            .Where(same => same.Key is not null && same.Skip(1).Any())
+            .Select(same =>
+                Diagnostic.Warning(
+                    sources.Of(Id, "address"),
+                    $"{string.Join(" and ", same.Select(one => one.Address))} are in the same network of this host, "
+                        + $"which takes only one address of {Id}",
+                    "give each address that has to run a row of its own"
+                )
+            );
 
     /// <summary>The networks that a host is in.</summary>
     public static IEnumerable<HostNetwork> NetworksOf(IHostFacts host) =>

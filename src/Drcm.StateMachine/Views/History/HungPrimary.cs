@@ -1,0 +1,18 @@
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
+
+namespace Drcm.StateMachine.Views.History;
+
+/// <summary>Dates the outage of a database whose primary hung. Its slot counts as running meanwhile.</summary>
+internal static class HungPrimary
+{
+    /// <summary>How long the primary had hung when its slot failed or was revoked; zero: it did not.</summary>
+    /// <param name="running">The slot before that.</param>
+    public static TimeSpan TimeOf(ClusterState state, SlotState? running) =>
+        running is { Id.Resource: var id }
+        && id.Kind.IsDatabase()
+        && state.Databases.GetValueOrDefault(id.Nickname) is { IsStopped: false } database
+        && (database.AwaitsPrimary || database.Last.Node != running.Owner)
+            ? database.HungFor
+            : TimeSpan.Zero;
+}
