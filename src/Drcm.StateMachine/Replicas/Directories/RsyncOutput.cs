@@ -103,7 +103,9 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
             output.Contains("flock: ", StringComparison.Ordinal)
             && output.Contains("cannot open", StringComparison.Ordinal)
         )
-            return $"{to} may not open its lock; let the account be root or in cluster_group";
+            return output.Contains("No such file", StringComparison.Ordinal)
+                ? $"{to} has ended the push, because the owner or the mounts in {directory} have changed"
+                : $"{to} may not open its lock; let the account be root or in cluster_group";
         if (
             output.Contains("command not found", StringComparison.Ordinal)
             || output.Contains("failed to execute rsync", StringComparison.Ordinal)
