@@ -68,7 +68,13 @@ internal sealed class VirtualPeer(
     public void ConfigurationInForce(LogIndex index, ClusterState state, string file) =>
         Next(now => Core.OwnFile(now, options.ConfigDigest));
 
-    public void ChangeMembers(LogStep step) => throw new NotSupportedException();
+    /// <summary>The virtual log has no elections, so a leader that resigns stays.</summary>
+    public void ChangeMembers(LogStep step)
+    {
+        if (step.Kind != LogStepKind.Resign)
+            throw new NotSupportedException();
+        Next(now => Core.MembersChanged(now, whyNot: null));
+    }
 
     public void Fence(FenceStep step) => throw new NotSupportedException();
 

@@ -33,7 +33,7 @@ public sealed class CompletionTests
         var script =
             BashScript.Of(DrcmCommand.Create())
             + """
-                drcm() { case $2 in nodes) echo alpha; echo beta ;; resources) echo ip:web; echo cron:jobs ;; esac; }
+                drcm() { case $2 in nodes|places) echo alpha beta ;; resources) echo ip:web cron:jobs ;; esac; }
                 for COMP_LINE in "$@"; do COMP_POINT=${#COMP_LINE} COMPREPLY=(); _drcm; echo "${COMPREPLY[*]}"; done
                 """;
         var result = await RunProgram.ToEndAsync(
