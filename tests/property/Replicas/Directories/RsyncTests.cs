@@ -161,6 +161,7 @@ public sealed class RsyncTests
         "another push of the same directory is running there"
     )]
     [InlineData(127, "bash: line 1: flock: command not found\n", "rsync or flock is missing")]
+    [InlineData(12, "flock: cannot open lock file /run/7/lock: No such file or directory\n", "root@n2 has ended")]
     [InlineData(11, "rsync: write failed on \"x\": No space left on device (28)\n", "the disk of root@n2 is full")]
     [InlineData(23, "rsync: [receiver] mkstemp failed: Permission denied (13)\n", "files under /srv")]
     [InlineData(

@@ -107,10 +107,11 @@ public sealed class WorkByHandTests
         File.Delete(database.Files.StandbySignal);
         await database.StartPlainAsync();
         await database.AskAsync($"create table own as select generate_series(1, {ownRows}) as i");
-        await trio[A].Database.AskAsync($"create table later as select generate_series(1, {rowsOfPrimary}) as i");
         await database.Server.StopAsync(Test);
         await database.Server.StartAsync(Test);
         await database.Server.StopAsync(Test);
+        // Only now, because a replica that streams overwrites its own WAL with the primary's.
+        await trio[A].Database.AskAsync($"create table later as select generate_series(1, {rowsOfPrimary}) as i");
 
         trio.Boot(C);
 
