@@ -51,7 +51,11 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
 
     /// <summary>The effects of all problems that the last check has found. They include a refusal of TLS whose text
     /// another problem hides.</summary>
-    public ProblemEffects Effects { get; private set; }
+    public ProblemEffects Effects
+    {
+        get => _comparison.IsTlsRefused ? field | ProblemEffects.RefusesReplicas : field;
+        private set;
+    }
 
     public UserSlots Slots { get; } = new(context);
 
@@ -112,8 +116,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             await MaskUnitAsync(cancellationToken);
         }
         var problems = await FindProblemsAsync(order, session, cancellationToken);
-        var tlsEffects = _comparison.IsTlsRefused ? ProblemEffects.RefusesReplicas : ProblemEffects.None;
-        Effects = problems.AllEffects() | tlsEffects;
+        Effects = problems.AllEffects();
         return problems;
     }
 

@@ -44,12 +44,13 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         """;
 
     private string[] _loggedMissingRules = [];
+    private TlsRequirement? _unmetTls;
 
     /// <summary>What the last comparison has found, see <see cref="DifferingSettings"/>.</summary>
     public string[] Differing { get; private set; } = [];
 
-    /// <summary>At the last check, the server did not meet <c>replication_tls</c>.</summary>
-    public bool IsTlsRefused { get; private set; }
+    /// <summary>At the last check, the server did not meet <c>replication_tls</c> as it is now.</summary>
+    public bool IsTlsRefused => _unmetTls is not null && _unmetTls == context.Tls();
 
     /// <summary>The first difference from the primary that matters, as a clause with the remedy; null: none is
     /// known.</summary>
@@ -131,9 +132,10 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         CancellationToken cancellationToken
     )
     {
+        var required = context.Tls();
         var tlsProblem = await OwnTls.WhyRefusedAsync(context, localSession, cancellationToken);
-        IsTlsRefused = tlsProblem is not null;
-        if (IsTlsRefused)
+        _unmetTls = tlsProblem is null ? null : required;
+        if (tlsProblem is not null)
             return tlsProblem;
         if (
             (await ListenAddresses.OfAsync(localSession, cancellationToken))?.WhyNoClients(context.Clients()) is
