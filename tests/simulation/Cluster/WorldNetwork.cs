@@ -61,9 +61,15 @@ internal sealed class WorldNetwork(World world)
     public bool IsCut(NodeId from, NodeId to) =>
         IsCableCut(from, to) && !(world.IsPair && !world.HasOnlyCable && HasServiceOut(from) && HasServiceIn(to));
 
+    /// <summary>Each node of a pair has its own gateway, and a cut of the service network lies beyond it.</summary>
+    public bool HasTwoGateways { get; set; }
+
     /// <summary>Whether a probe of the gateway is answered.</summary>
     public bool ReachesGateway(NodeId node) =>
-        world.Now >= _gatewayUntil && HasServiceOut(node) && HasServiceIn(node) && Passes() && Passes();
+        world.Now >= _gatewayUntil
+        && (HasTwoGateways || (HasServiceOut(node) && HasServiceIn(node)))
+        && Passes()
+        && Passes();
 
     /// <summary>Whether a probe of the other node over the cable is answered.</summary>
     public bool ReachesByCable(NodeId node, NodeId other) =>

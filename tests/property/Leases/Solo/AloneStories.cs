@@ -48,14 +48,8 @@ public sealed class AloneStories
     [InlineData("10.2.0.1", true)]
     public void OtherNodeIsLost_GatewaysDiffer_WaitsForAnOperator(string other, bool differ)
     {
-        var world = Pair("plain-pair");
+        var world = WithGateways("10.1.0.1", other);
         var survivor = world.Hosts[N1];
-        world
-            .Hosts[world.Log.Leader!.Value]
-            .Submit(WorldCluster.Configure(world.InForce with { ArbitrationAddresses = [] }));
-        survivor.SeeGateway("10.1.0.1");
-        world.Hosts[N2].SeeGateway(other);
-        world.RunFor(TimeSpan.FromSeconds(2));
         Assert.Equal(differ, world.Truth.Pair!.GatewaysDiffer);
 
         world.Hosts[N2].PowerOff(Long);
@@ -65,6 +59,23 @@ public sealed class AloneStories
         survivor.ConfirmDown(N2);
         Assert.True(world.RunUntil(() => RunsAll(world, survivor), Soon), world.Story);
         Assert.Equal((true, differ), (world.Truth.Pair!.NeedsSharedGateway, world.Truth.Pair.GatewaysDiffer));
+    }
+
+    /// <summary>The broken variant takes two machines for one gateway.</summary>
+    [Theory]
+    [InlineData("10.2.0.1", false)]
+    [InlineData("10.1.0.1", true)]
+    public void LinkFails_EachNodeReachesItsOwnGateway_OnlyTheRulePreventsTwoOwners(string other, bool isBroken)
+    {
+        var world = WithGateways("10.1.0.1", other);
+        world.Network.HasTwoGateways = true;
+
+        world.Network.Cut(N1, N2, Long);
+        world.Network.Cut(N2, N1, Long);
+        world.Network.CutService(N2, Long, isOut: true, isIn: true);
+        world.RunFor(Soon);
+
+        Assert.True(isBroken == world.Violation.Length > 0, world.Story);
     }
 
     [Fact]
@@ -359,4 +370,16 @@ public sealed class AloneStories
 
     private static bool RunsNothingExclusive(World world, WorldHost host) =>
         !world.Definition.Resources.Any(r => r.IsExclusive && host.Runs(r.Id));
+
+    private static World WithGateways(string ofN1, string ofN2)
+    {
+        var world = Pair("plain-pair");
+        world
+            .Hosts[world.Log.Leader!.Value]
+            .Submit(WorldCluster.Configure(world.InForce with { ArbitrationAddresses = [] }));
+        world.Hosts[N1].SeeGateway(ofN1);
+        world.Hosts[N2].SeeGateway(ofN2);
+        world.RunFor(TimeSpan.FromSeconds(2));
+        return world;
+    }
 }
