@@ -1,42 +1,17 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154,SC2317
-# Patroni's part of daily.sh: Debian's set-up with etcd on each host, the default timing, and synchronous_mode. It has
-# no floating address, so clients name all hosts.
+# Patroni's part of daily.sh. It has no floating address, so clients name all hosts.
 
 address=$net.11,$net.12,$net.13
 app+=' target_session_attrs=read-write'
 
 patronictl() { typed 3 "patronictl -c /etc/patroni/$installed-main.yml $*"; }
-members() { on "$1" patronictl -c "/etc/patroni/$installed-main.yml" list; }
 
-start_etcd() {
-    local k peers=
-    for k in 1 2 3; do peers+=,n$k=http://$net.1$k:2380; done
-    on "$1" sh -ec "systemctl stop etcd; rm -rf /var/lib/etcd/default; pg_dropcluster --stop $installed main"
-    put "/etc/default/etcd" "$1" <<ETCD
-ETCD_NAME=n$1
-ETCD_LISTEN_PEER_URLS=http://$net.1$1:2380
-ETCD_INITIAL_ADVERTISE_PEER_URLS=http://$net.1$1:2380
-ETCD_LISTEN_CLIENT_URLS=http://$net.1$1:2379
-ETCD_ADVERTISE_CLIENT_URLS=http://$net.1$1:2379
-ETCD_INITIAL_CLUSTER=${peers#,}
-ETCD_ENABLE_V2=true
-ETCD
-    on "$1" systemctl start --no-block etcd
-}
-
-start_patroni() {
-    printf 'etcd:\n  hosts: %s\n' "${address//,/:2379,}:2379" | put /etc/patroni/dcs.yml "$1"
-    edit "$1" /etc/patroni/config.yml.in 's/^# *synchronous_mode:.*/    synchronous_mode: true/' \
-        's/^#( *- host +all +all +@NETWORK@.*)/\1/' 's/^name: .*/name: n'"$1/"
-    typed "$1" "pg_createconfig_patroni --hostip=$net.1$1 --network=$net.0/24 $installed main"
-    typed "$1" "systemctl start patroni@$installed-main"
-}
-
-primary() { as_client "$app" 'select right(host(inet_server_addr()), 1)'; }
+# shellcheck source=bench/replicas/patroni-hosts.sh
+. "$root/bench/replicas/patroni-hosts.sh"
 
 set_up() {
     local k
-    for k in 1 2 3; do start_etcd $k; done
+    for k in 1 2 3; do start_etcd $k 3; done
     start_patroni 1
     until_true "$patience" "n1 leads" prints 'Leader.*running' members 1
     fill 1

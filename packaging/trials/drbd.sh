@@ -9,14 +9,8 @@ set -euo pipefail
 steps=(move shell power-cut cable cut-off full-disk read-only covered split-brain typing-error
     accept-loss secondary-disk primary-disk reboot two-nodes)
 usage="drbd.sh [--steps NAME,...] PACKAGE.deb [MODULES]; the steps are: ${steps[*]}"
-chosen=("${steps[@]}")
-if [[ ${1-} == --steps ]]; then
-    IFS=, read -ra chosen <<<"${2:?$usage}"
-    shift 2
-fi
-for step in "${chosen[@]}"; do
-    [[ " ${steps[*]} " == *" $step "* ]] || { echo "there is no step '$step'; $usage" >&2; exit 2; }
-done
+# shellcheck source=packaging/trials/chosen-steps.sh
+. "$(dirname "$0")/chosen-steps.sh"
 package=$(readlink -f "${1:?$usage}")
 modules=${2-}
 # shellcheck source=packaging/trials/common.sh

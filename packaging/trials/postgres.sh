@@ -10,14 +10,8 @@ set -euo pipefail
 # In the order in which they run. Each begins with a healthy cluster and the primary on n1.
 steps=(settings restart switchover reinit pgbouncer tablespace tls backup restore upgrade slots remote)
 usage="postgres.sh [--steps NAME,...] PACKAGE.deb; the steps are: ${steps[*]}"
-chosen=("${steps[@]}")
-if [[ ${1-} == --steps ]]; then
-    IFS=, read -ra chosen <<<"${2:?$usage}"
-    shift 2
-fi
-for step in "${chosen[@]}"; do
-    [[ " ${steps[*]} " == *" $step "* ]] || { echo "there is no step '$step'; $usage" >&2; exit 2; }
-done
+# shellcheck source=packaging/trials/chosen-steps.sh
+. "$(dirname "$0")/chosen-steps.sh"
 [[ " ${chosen[*]} " != *" slots "* ]] || chosen+=(upgrade)
 package=$(readlink -f "${1:?$usage}")
 # shellcheck source=packaging/trials/postgres-cluster.sh

@@ -1,41 +1,20 @@
 #!/usr/bin/env bash
-# sites.sh [--steps NAME,...] PACKAGE.deb: tries the faults of docs/sites.md on five hosts: n1 and n2 in oslo, n3 and n4
-# in bergen, and the witness n5. The sites are 30 ms apart, and the timing is the default. A client writes rows and
-# records the acknowledged ones. Lost rows and wrong behaviour end the trial. Times depend on the load of this machine,
-# so they are only printed beside their goals.
-# The hosts (see manual.sh) have postgresql. This machine has psql, python3 and nft.
-# DRCM_LINKS names a program that puts the hosts into the sites 1, 2, ...; the client is site 0:
-#   LINKS up "K..." "K..." ... | down   makes one site of each list of hosts, or ends that
-#   LINKS link A B MS | all MS          sets the round trip between two sites, or between all but site 0
-#   LINKS cut A B                       lets nothing pass until a round trip is set again
-#   LINKS crash A | start K...          cuts the power of a site at once, or starts hosts at their sites
+# sites.sh [--steps NAME,...] PACKAGE.deb: tries the faults of docs/sites.md on the hosts of sites-cluster.sh, with the
+# default timing. A client writes rows and records the acknowledged ones. Lost rows and wrong behaviour end the trial.
+# Times depend on the load of this machine, so they are only printed beside their goals.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and steps are called by name.
 set -euo pipefail
 # In the order in which they run. far leaves another timing behind, and pair begins with new hosts.
 steps=(link power move nat far pair)
 usage="sites.sh [--steps NAME,...] PACKAGE.deb; the steps are: ${steps[*]}"
-chosen=("${steps[@]}")
-if [[ ${1-} == --steps ]]; then
-    IFS=, read -ra chosen <<<"${2:?$usage}"
-    shift 2
-fi
-for step in "${chosen[@]}"; do
-    [[ " ${steps[*]} " == *" $step "* ]] || { echo "there is no step '$step'; $usage" >&2; exit 2; }
-done
+# shellcheck source=packaging/trials/chosen-steps.sh
+. "$(dirname "$0")/chosen-steps.sh"
 package=$(readlink -f "${1:?$usage}")
-links=${DRCM_LINKS:?sites.sh: DRCM_LINKS is to name the program that makes slow links}
-# shellcheck source=packaging/trials/postgres-cluster.sh
-. "$(dirname "$0")/postgres-cluster.sh"
-# shellcheck source=packaging/trials/postgres-record.sh
-. "$root/packaging/trials/postgres-record.sh"
-trap '[[ -n ${DRCM_KEEP_HOSTS-} ]] || "$links" down || true; finish' EXIT
+# shellcheck source=packaging/trials/sites-cluster.sh
+. "$(dirname "$0")/sites-cluster.sh"
 
-asked=5
-orders=100
-site_names=(- oslo bergen)
 figures=()
 
-site_of() { echo $((($1 + 1) / 2)); }
 # across K: a host at the other site.
 across() { echo $(($1 <= 2 ? 3 : 1)); }
 # status_of K FILTER: what that filter of jq takes from the status on host K.
@@ -44,22 +23,6 @@ finding() { echo "any(.findings[]; .code == \"$1\")"; }
 has_address() { prints "$address/" on "$1" ip -o address; }
 seconds_since() { jq --null-input "(now - $1) * 100 | round / 100"; }
 errors() { since "$mark" | awk '$2 == "error"' | wc -l; }
-
-# The client is the router of a witness behind NAT, so their link is slow as well.
-round_trip() {
-    "$links" all "$1"
-    "$links" link 0 3 "$1"
-}
-
-# at_once COMMAND K...: like on_each, for these hosts.
-at_once() {
-    local k runs=()
-    for k in "${@:2}"; do
-        without_failure "$1" "$k" &
-        runs[k]=$!
-    done
-    for k in "${@:2}"; do wait "${runs[k]}" || fail "on n$k: $1"; done
-}
 
 begin_measuring() {
     until_writes direct
@@ -75,68 +38,6 @@ measured() {
     check_rows "$1"
     figures+=("| $1 | $2 | $longest s | $lost of $(wc -l <"$work/acknowledged") | ${3-} |")
     printf '\n%s\n' "${figures[-1]}"
-}
-
-prepare() {
-    install_on "$1"
-    if (($1 == 5)); then on 5 systemctl stop "postgresql@$version-main"; else name_server "$1"; fi
-}
-
-# new_hosts K...: five hosts at their sites. These get the package.
-new_hosts() {
-    end_background
-    "$links" down
-    start_hosts 5
-    version=$installed
-    at_once prepare "$@"
-    fill 1
-    # About ten rows a second leave the processor to the hosts.
-    sql 1 "alter table written alter era set default 'first' || pg_sleep(0.05)::text"
-    "$links" up '1 2' '3 4' 5
-    round_trip 30
-}
-
-database_rows() {
-    cat <<ROWS
-[CM_POSTGRES]
-shop, $version/main
-[CM_POSTGRES_HBA]
-shop, host shop app $net.0/24 scram-sha-256
-[CM_IPADDRS]
-shop, $address
-[CM_GROUPS]
-shop, postgres:shop, ip:shop, nodes=all
-ROWS
-}
-
-start_database() {
-    until_true $patience "the nodes have joined" on 1 drcm postgres init shop --dry-run
-    typed 1 'drcm postgres init shop --yes'
-    start_writer direct "host=$address"
-}
-
-begin_sites() {
-    local k
-    new_hosts 1 2 3 4 5
-    {
-        printf '[CM_SERVER]\n%s\n' "$(database_rows)"
-        for k in 1 2 3 4 5; do
-            printf '[CM_NODE]\nnodename = n%s\nhostname = %s\nkeep_alive_ip = %s\n' $k "$(on $k uname -n)" "$net.1$k"
-            if ((k == 5)); then echo 'witness = 1'; else echo "site = ${site_names[$(site_of $k)]}"; fi
-        done
-    } | put /etc/drcm/cm.cfg 1
-    typed 1 'chmod 600 /etc/drcm/cm.cfg; drcm auth init'
-    for k in 2 3 4 5; do copy 1 $k .auth cm.cfg; done
-    at_once start_drcm 1 2 3 4 5
-    start_database
-    until_settled
-}
-
-# Healthy, and commits wait for the two replicas at the other site and for no other.
-until_settled() {
-    until_healthy
-    until_status $asked '.databases[] | .is_list_in_force and
-        ([.copies[] | select(.is_awaited).node] | sort) == if .primary < "n3" then ["n3", "n4"] else ["n1", "n2"] end'
 }
 
 # join_as K [OPTIONS]: n1 invites host K.
