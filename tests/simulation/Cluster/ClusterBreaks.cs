@@ -308,6 +308,7 @@ internal static class ClusterBreaks
             {
                 Story = "first-push-is-interrupted",
             },
+            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(2258),
             ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
             ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(10),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)

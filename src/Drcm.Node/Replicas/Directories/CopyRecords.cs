@@ -129,6 +129,10 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         Change(place, record => record.Stopping(token, facts, NewName()));
     }
 
+    /// <summary>Whether files may have changed since <see cref="Stopping"/>.</summary>
+    public bool HasLateWrites(CopyPlace place) =>
+        Of(place)?.MayPushLateWrites(at => ChangeTimes.IsQuietSince(place.Directory, at, TakeoverWalkTimeout)) != false;
+
     /// <returns>The record that is on disk now.</returns>
     public CopyRecord Change(CopyPlace place, Func<CopyRecord, CopyRecord> change)
     {

@@ -21,6 +21,7 @@ namespace Drcm.Node.Replicas.Directories;
 /// <param name="User">Account of the receiving rsync.</param>
 /// <param name="IsDirectoryDone">The push of the directory is complete. A list may have further ones.</param>
 /// <param name="IsNewList">The directory is from a list that scripts before feature level 5 did not read.</param>
+/// <param name="HasLateWrites">The push may carry writes from after the stop, which its version lacks.</param>
 internal sealed record PeerQuestion(
     string Name,
     long Token,
@@ -35,7 +36,8 @@ internal sealed record PeerQuestion(
     string Versions = "",
     string User = "",
     bool IsDirectoryDone = false,
-    bool IsNewList = false
+    bool IsNewList = false,
+    bool HasLateWrites = false
 );
 
 /// <summary>The receiver's answer to a <see cref="PeerQuestion"/>.</summary>

@@ -180,14 +180,16 @@ internal sealed class PushReceiver
         if (place.Directory.Length == 0)
             return new PeerAnswer("", "", IsJudged: true);
         return CopyVersion.ParseAll(question.Versions) is { IsEmpty: false } offered
-            ? _received.Begin(place, from, new LogIndex(question.Token), offered, question.User, question.IsNewList)
+            ? _received.Begin(place, from, offered, question)
             : Refusal("a question that makes no sense");
     }
 
     private PeerAnswer RecordCompletion(PeerQuestion question, CopyPlace place, CopyLineage senderLineage)
     {
         _mounts.End(place.Name);
-        var aside = question.IsDirectoryDone ? _received.Complete(place, new LogIndex(question.Token)) : "";
+        var aside = question.IsDirectoryDone
+            ? _received.Complete(place, new LogIndex(question.Token), question.HasLateWrites)
+            : "";
         if (_history.Of(place.Name).Newest.Value > question.Token)
             return Refusal($"{_self} has become the owner");
         if (question.IsDone)

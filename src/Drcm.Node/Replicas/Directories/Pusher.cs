@@ -88,6 +88,7 @@ internal sealed class Pusher(
                 Rules = place.Rules,
                 Versions = versions,
                 User = row.User,
+                HasLateWrites = copies.Records.Of(place)?.MayPushLateWrites() == true,
             };
         }
         var permission = await (
@@ -109,7 +110,12 @@ internal sealed class Pusher(
             return ending;
         if (MountChange(place, mounts) is { } changed)
             return new(PushOutcome.Failed, changed);
-        var done = question with { IsDone = true, IsDirectoryDone = true };
+        var done = question with
+        {
+            IsDone = true,
+            IsDirectoryDone = true,
+            HasLateWrites = question.HasLateWrites && copies.Records.HasLateWrites(place),
+        };
         var recorded = await receiver.AskAsync(to.Id, done, cancellationToken);
         if (recorded.WhyNot.Length > 0)
             return new(

@@ -23,23 +23,15 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>Records that a push begins.</summary>
-    /// <param name="user">Account of the receiving rsync.</param>
-    /// <param name="isNewList">The pushes of earlier releases have left this directory out.</param>
     /// <returns>The answer for the sender. The caller adds the lock file for rsync.</returns>
-    public PeerAnswer Begin(
-        CopyPlace place,
-        NodeId from,
-        LogIndex token,
-        ImmutableArray<CopyVersion> offered,
-        string user,
-        bool isNewList
-    )
+    public PeerAnswer Begin(CopyPlace place, NodeId from, ImmutableArray<CopyVersion> offered, PeerQuestion question)
     {
+        var token = new LogIndex(question.Token);
         var (records, lineage) = (copies.Records, copies.Of(place.Name));
         var (record, facts) = (records.Of(place), records.FactsOf(place));
         // An earlier release has recorded a complete push of this owner, but not its version.
         var verdict =
-            record is null && !isNewList && !records.AreComplete(place.Name) && lineage.Newest == token
+            record is null && !question.IsNewList && !records.AreComplete(place.Name) && lineage.Newest == token
                 ? CopyVerdict.Continued
                 : AsideRule.Judge(record, lineage, facts, offered, at => ChangeTimes.IsQuietSince(place.Directory, at));
         if (record is null)
@@ -52,7 +44,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         );
         if (verdict.SetsAside())
         {
-            var folder = MakeFolder(AsideFolderOf(place, token), user);
+            var folder = MakeFolder(AsideFolderOf(place, token), question.User);
             var reason = safety.All.FirstOrDefault(item => item.Path == folder)?.Reason;
             safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
             // Kept files need extra room if they cannot be renamed across a mount point, or if failed pushes have each
@@ -65,7 +57,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
                 Room = needsRoom ? Math.Max(0, new DriveInfo(folder).AvailableFreeSpace - ReserveBytes) : null,
             };
         }
-        records.Change(place, known => known.Receiving(token, offered, facts, verdict));
+        records.Change(place, known => known.Receiving(token, offered, facts, verdict, question.HasLateWrites));
         if (verdict == CopyVerdict.Older)
             safety.Verified(place.Name.Name, place.Directory, $"the files are an older state of those on {from}");
         return answer;
@@ -73,7 +65,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
 
     /// <summary>Records that the push which has begun is complete.</summary>
     /// <returns>The folder with the files that the pushes under this token have set aside; empty: none.</returns>
-    public string Complete(CopyPlace place, LogIndex token)
+    public string Complete(CopyPlace place, LogIndex token, bool hasLateWrites)
     {
         var facts = copies.Records.FactsOf(place);
         var (folder, wasSettingAside) = (AsideFolderOf(place, token), copies.Records.Of(place) is { AtMost: null });
@@ -87,7 +79,7 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             DirectoryInspector.Flush(place.Directory);
         }
         copies.Records.Change(place, known =>
-            known.Received(token, facts)
+            known.Received(token, facts, hasLateWrites)
             ?? throw new IOException($"no push of {place.Directory} has begun under token {token}")
         );
         return hasKept ? folder : "";

@@ -79,7 +79,7 @@ public sealed record CopyRecord
             Token = token,
             Stage = CopyStage.Writing,
             AtLeast = isSameRun
-                ? [.. AtLeast[..^1], AtLeast[^1] with { Serial = AtLeast[^1].Serial + 1 }]
+                ? [.. AtLeast[..^1], AtLeast[^1].Next()]
                 : [.. earlier.TakeLast(CopyVersion.RunsMax - 1), new CopyVersion(newRun, 1)],
             Place = facts.Place,
             Mount = facts.Mount,
@@ -105,12 +105,20 @@ public sealed record CopyRecord
     /// <summary>The owner's record after a complete push.</summary>
     public CopyRecord Pushed() => Stage == CopyStage.Stopped ? this with { Stage = CopyStage.HandedOver } : this;
 
+    /// <summary>Whether the owner's push may carry late writes: those of a service that outlives the stop. All pushes
+    /// after a stop offer one version, so such a write reaches only some of the nodes that get this version.</summary>
+    /// <param name="isQuietSince">Whether no file has changed after that time; null: the push is not over.</param>
+    public bool MayPushLateWrites(Func<long, bool>? isQuietSince = null) =>
+        Stage >= CopyStage.Stopped && isQuietSince?.Invoke(QuietSince) != true;
+
     /// <summary>The receiver's record when a push begins.</summary>
+    /// <param name="hasLateWrites">See <see cref="MayPushLateWrites"/>.</param>
     public CopyRecord Receiving(
         LogIndex token,
         ImmutableArray<CopyVersion> offered,
         DirectoryFacts facts,
-        CopyVerdict verdict
+        CopyVerdict verdict,
+        bool hasLateWrites
     )
     {
         ArgumentNullException.ThrowIfNull(facts);
@@ -118,7 +126,7 @@ public sealed record CopyRecord
         {
             Token = token,
             Stage = CopyStage.Receiving,
-            AtMost = verdict.SetsAside() ? null : offered[^1],
+            AtMost = verdict.SetsAside() ? null : UpperBound(offered, hasLateWrites),
             // A push that is interrupted leaves a mix, which descends only from what both sides have had.
             AtLeast = verdict is CopyVerdict.Continued or CopyVerdict.Older ? AtLeast : [],
             Offered = offered,
@@ -128,7 +136,7 @@ public sealed record CopyRecord
 
     /// <summary>The receiver's record when the push that has begun under this token is complete.</summary>
     /// <returns>Null: none has begun.</returns>
-    public CopyRecord? Received(LogIndex token, DirectoryFacts facts)
+    public CopyRecord? Received(LogIndex token, DirectoryFacts facts, bool hasLateWrites)
     {
         ArgumentNullException.ThrowIfNull(facts);
         return Token != token || Stage != CopyStage.Receiving || Offered.IsEmpty
@@ -136,7 +144,7 @@ public sealed record CopyRecord
             : this with
             {
                 Stage = CopyStage.Received,
-                AtMost = Offered[^1],
+                AtMost = UpperBound(Offered, hasLateWrites),
                 AtLeast = Offered,
                 Offered = [],
                 Mount = facts.Mount,
@@ -182,4 +190,8 @@ public sealed record CopyRecord
         static long? Number(string word) =>
             long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
+
+    /// <summary>Late writes get the version after the final one, which no source offers.</summary>
+    private static CopyVersion UpperBound(ImmutableArray<CopyVersion> offered, bool hasLateWrites) =>
+        hasLateWrites ? offered[^1].Next() : offered[^1];
 }

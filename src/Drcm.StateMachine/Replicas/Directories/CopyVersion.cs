@@ -30,6 +30,8 @@ public sealed record CopyVersion(string Run, long Serial)
 
     public static string TextOf(IEnumerable<CopyVersion> versions) => string.Join(' ', versions);
 
+    public CopyVersion Next() => this with { Serial = Serial + 1 };
+
     public bool Includes(CopyVersion other) => other is not null && Run == other.Run && Serial >= other.Serial;
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Run}:{Serial}");

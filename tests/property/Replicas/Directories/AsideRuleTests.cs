@@ -21,6 +21,16 @@ public sealed class AsideRuleTests
         Assert.Equal(CopyVerdict.Older, Judge(second, third.Pushing(Nine, Facts, "b")));
     }
 
+    [Theory]
+    [InlineData(false, CopyVerdict.Older)]
+    [InlineData(true, CopyVerdict.Unsent)]
+    public void Judge_ThirdNodeHasTheLastPushToo_SetsAsideOnlyLateWrites(bool hasLateWrites, CopyVerdict expected)
+    {
+        var stopped = First.Stopping(Five, Facts, "unused");
+
+        Assert.Equal(expected, Judge(Receive(stopped, hasLateWrites), Receive(stopped).Pushing(Nine, Facts, "b")));
+    }
+
     [Fact]
     public void Judge_FormerOwner_SetsAsideUnlessTheNewOneHasItsLastPush()
     {
@@ -64,10 +74,10 @@ public sealed class AsideRuleTests
     public void Parse_Damaged_VouchesForNothing(string text) =>
         Assert.True(Judge(CopyRecord.Parse(text), First).SetsAside());
 
-    private static CopyRecord Receive(CopyRecord source) =>
+    private static CopyRecord Receive(CopyRecord source, bool hasLateWrites = false) =>
         new CopyRecord()
-            .Receiving(source.Token, source.AtLeast, Facts, CopyVerdict.Empty)
-            .Received(source.Token, Facts)!;
+            .Receiving(source.Token, source.AtLeast, Facts, CopyVerdict.Empty, source.MayPushLateWrites())
+            .Received(source.Token, Facts, source.MayPushLateWrites(_ => !hasLateWrites))!;
 
     private static CopyVerdict Judge(CopyRecord target, CopyRecord source, bool isQuiet = true) =>
         AsideRule.Judge(target, Lineage, Facts, source.AtLeast, _ => isQuiet);

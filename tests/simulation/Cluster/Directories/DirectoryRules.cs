@@ -23,6 +23,9 @@ internal sealed record DirectoryRules
     /// <summary>Off: any push of a run counts as its newest one.</summary>
     public bool CountsPushes { get; init; } = true;
 
+    /// <summary>Off: a write during the last pushes counts as part of the final version.</summary>
+    public bool NamesLateWrites { get; init; } = true;
+
     /// <summary>What releases before feature level 5 do.</summary>
     public static DirectoryRules KeepsNothing =>
         new() { Ignored = [CopyVerdict.Unrecorded, CopyVerdict.Unsent, CopyVerdict.Touched] };

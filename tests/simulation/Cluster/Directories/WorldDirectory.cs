@@ -78,18 +78,9 @@ internal sealed class WorldDirectory
             return;
         if (keeps)
             SetAside(folder, name);
-        if (!_superseded.Contains(before) && !_nodes.Values.Any(n => Keeps(n.Folder)))
+        if (!_superseded.Contains(before) && !_nodes.Values.Any(n => n.Folder.Aside.Contains(before)))
             _world.Fail($"a push of {from} destroys write {before} on {folder.Host.Id}, and nothing is set aside");
         folder.Put(name, write);
-
-        // A write during the last pushes may reach only some nodes. The former owner still has to set it aside.
-        bool Keeps(WorldFolder other) =>
-            other.Aside.Contains(before)
-            || (
-                other != folder
-                && other.Files[name] == before
-                && other.Record is { Stage: >= CopyStage.Stopped } or { Stage: CopyStage.Receiving, AtMost: null }
-            );
     }
 
     public void SetAside(WorldFolder folder, int name)

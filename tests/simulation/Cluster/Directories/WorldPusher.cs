@@ -19,6 +19,7 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     private (long Life, LogIndex Token) _round;
     private (long Life, LogIndex Token) _stopped;
     private TimeSpan _dueAt;
+    private bool _isLate;
 
     private WorldHost Host => own.Host;
 
@@ -102,7 +103,8 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
         if (Rules.Ignored.Contains(verdict))
             verdict = CopyVerdict.Older;
         var noted = Rules.KeepsUntilComplete ? verdict : CopyVerdict.Empty;
-        to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted);
+        _isLate = Rules.NamesLateWrites && own.Record.MayPushLateWrites();
+        to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted, _isLate);
         directory.EndPushesTo(to);
         _push = (to, to.Boot, verdict.SetsAside(), 0);
         if (verdict != CopyVerdict.Continued)
@@ -124,7 +126,8 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
             _push = (to, boot, keeps, name + 1);
             return;
         }
-        if (!Accepts(to, token) || to.Record?.Received(token, to.Facts) is not { } received)
+        var hasLateWrites = _isLate && own.Record!.MayPushLateWrites(own.IsQuietSince);
+        if (!Accepts(to, token) || to.Record?.Received(token, to.Facts, hasLateWrites) is not { } received)
             return;
         if (keeps)
             to.Flush();
