@@ -120,8 +120,8 @@ internal sealed partial class WorldHost
             _compactedAt += 1 + _world.SnapshotRandom.Below(Applied - _compactedAt);
         if ((_world.IsPair || _world.LosesMajority) && Applied > OnDisk)
             OnDisk = Applied;
-        InterruptGeneration();
         _core = null;
+        InterruptGeneration();
         _inbox.Clear();
         _disk.Forget();
         _fences.Clear();
