@@ -21,7 +21,7 @@ public sealed record AlertRaised(
     ImmutableArray<string> Rows,
     NodeId By,
     Incarnation Incarnation
-) : ClusterEvent(EventTable.AlertRaised);
+) : ClusterEvent(ClusterEventTypes.AlertRaised);
 
 /// <summary>A row of [CM_ALERTS] has received an alert.</summary>
 /// <param name="Summary">One line about the alert.</param>
@@ -29,12 +29,12 @@ public sealed record AlertRaised(
 /// <param name="UpTo">The row has received everything that was raised for it up to this log index.</param>
 /// <param name="By">The node that sent it.</param>
 public sealed record AlertSent(string Summary, string Row = "", LogIndex UpTo = default, NodeId By = default)
-    : ClusterEvent(EventTable.AlertSent);
+    : ClusterEvent(ClusterEventTypes.AlertSent);
 
 /// <summary>Alerts to a row of [CM_ALERTS] failed several times in a row.</summary>
 /// <param name="IsFinal">True: alerts that were raised up to <paramref name="UpTo"/> are not tried again.</param>
 public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string Detail, bool IsFinal)
-    : ClusterEvent(EventTable.AlertFailed)
+    : ClusterEvent(ClusterEventTypes.AlertFailed)
 {
     /// <summary>The receiver refused all further alerts. The row gets none until an operator's test message arrives or
     /// the row changes.</summary>
@@ -46,7 +46,7 @@ public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string De
 /// <param name="Until">Wall clock; one that has passed lifts the silence.</param>
 /// <param name="By">The operator and the reason.</param>
 public sealed record AlertSilenced(string Subject, DateTimeOffset Until, string By)
-    : ClusterEvent(EventTable.AlertSilenced);
+    : ClusterEvent(ClusterEventTypes.AlertSilenced);
 
 public enum AlertStep
 {

@@ -16,7 +16,8 @@ public abstract record ClusterEvent
 /// <summary>The cluster runs by this definition from here on.</summary>
 /// <param name="Definition">Canonical text (<see cref="Configuration.Stored.CanonicalText"/>).</param>
 /// <param name="File">The operator's file, unchanged, for every node; empty: nodes keep their files.</param>
-public sealed record ClusterConfigured(string Definition, string File = "") : ClusterEvent(EventTable.ClusterConfigured)
+public sealed record ClusterConfigured(string Definition, string File = "")
+    : ClusterEvent(ClusterEventTypes.ClusterConfigured)
 {
     /// <summary>The node on which an operator applied the definition; empty: it came from the nodes' own files, or the
     /// cluster has an earlier feature level.</summary>
@@ -40,65 +41,65 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
 /// <param name="Identity">UUID of its spool (O12); empty: unknown. If it has changed, the promises and votes of the old
 /// spool are lost.</param>
 public sealed record NodeStarted(NodeId Node, Incarnation Incarnation, string BootId, string Identity = "")
-    : ClusterEvent(EventTable.NodeStarted)
+    : ClusterEvent(NodeEventTypes.NodeStarted)
 {
     /// <summary>After a reboot: how long ago the node became unreachable, if no quorum could declare it down.</summary>
     public TimeSpan Delay { get; init; }
 }
 
 /// <summary>The node may own slots; its index is the node's new epoch and round (O5).</summary>
-public sealed record NodeUp(NodeId Node, Incarnation Incarnation) : ClusterEvent(EventTable.NodeUp);
+public sealed record NodeUp(NodeId Node, Incarnation Incarnation) : ClusterEvent(NodeEventTypes.NodeUp);
 
 /// <summary>A suspicion that did not end in death is over; a new round begins, the epoch stays (O5).</summary>
-public sealed record SuspicionClosed(NodeId Node) : ClusterEvent(EventTable.SuspicionClosed);
+public sealed record SuspicionClosed(NodeId Node) : ClusterEvent(NodeEventTypes.SuspicionClosed);
 
 /// <summary>A majority of voters has expired the node in <paramref name="Round"/> (O3); all its assignments
 /// end.</summary>
 public sealed record NodeDown(NodeId Node, LogIndex Round, ImmutableArray<NodeId> ExpiredBy)
-    : ClusterEvent(EventTable.NodeDown)
+    : ClusterEvent(NodeEventTypes.NodeDown)
 {
     /// <summary>How long ago the majority had expired the node, if the event had to wait for a quorum.</summary>
     public TimeSpan Delay { get; init; }
 }
 
 /// <summary>The node hands its slots over and takes none.</summary>
-public sealed record NodeStandby(NodeId Node, StandbyKind Kind) : ClusterEvent(EventTable.NodeStandby)
+public sealed record NodeStandby(NodeId Node, StandbyKind Kind) : ClusterEvent(NodeEventTypes.NodeStandby)
 {
     /// <summary>When the leader ends the standby; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
 /// <summary>The node has kept running while the shutdown of others left it without a majority.</summary>
-public sealed record NodeRemained(NodeId Node) : ClusterEvent(EventTable.NodeRemained);
+public sealed record NodeRemained(NodeId Node) : ClusterEvent(NodeEventTypes.NodeRemained);
 
-public sealed record NodeActivated(NodeId Node) : ClusterEvent(EventTable.NodeActivated);
+public sealed record NodeActivated(NodeId Node) : ClusterEvent(NodeEventTypes.NodeActivated);
 
 /// <summary>A node whose spool was replaced has left the voters and the log with its former identity. It may join both
 /// again with the new one (O12).</summary>
-public sealed record NodeJoined(NodeId Node) : ClusterEvent(EventTable.NodeJoined);
+public sealed record NodeJoined(NodeId Node) : ClusterEvent(NodeEventTypes.NodeJoined);
 
-public sealed record NodeLeft(NodeId Node) : ClusterEvent(EventTable.NodeLeft);
+public sealed record NodeLeft(NodeId Node) : ClusterEvent(NodeEventTypes.NodeLeft);
 
 /// <summary>The node may start the slot; the index of this event is the assignment's token.</summary>
-public sealed record SlotAssigned(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.SlotAssigned);
+public sealed record SlotAssigned(SlotId Slot, NodeId Node) : ClusterEvent(SlotEventTypes.SlotAssigned);
 
 /// <summary>The owner has to stop the slot and report it.</summary>
-public sealed record SlotRevoked(SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.SlotRevoked);
+public sealed record SlotRevoked(SlotId Slot, LogIndex Token) : ClusterEvent(SlotEventTypes.SlotRevoked);
 
 /// <summary>The release budget of a slot whose owner went down is over: either the resource is stopped there, or the
 /// host was reset (O19). Frees the slot.</summary>
-public sealed record SlotReleased(SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.SlotReleased);
+public sealed record SlotReleased(SlotId Slot, LogIndex Token) : ClusterEvent(SlotEventTypes.SlotReleased);
 
 public sealed record ResourceStarted(SlotId Slot, LogIndex Token, Incarnation Incarnation)
-    : ClusterEvent(EventTable.ResourceStarted);
+    : ClusterEvent(SlotEventTypes.ResourceStarted);
 
 /// <summary>A slot that failed after its start runs again on the same node, with what starts after it.</summary>
 public sealed record ResourceRepaired(SlotId Slot, LogIndex Token, Incarnation Incarnation)
-    : ClusterEvent(EventTable.ResourceRepaired);
+    : ClusterEvent(SlotEventTypes.ResourceRepaired);
 
 /// <summary>The slot is stopped under this token, and will never run under it again (O10). Frees the slot.</summary>
 public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation)
-    : ClusterEvent(EventTable.ResourceStopped)
+    : ClusterEvent(SlotEventTypes.ResourceStopped)
 {
     /// <summary>For a crontab: the first minute whose jobs its owner has not run, by the owner's clock. Null: the time
     /// of this event says that.</summary>
@@ -118,7 +119,7 @@ public sealed record ResourceFailed(
     Incarnation Incarnation,
     int FailureNumber,
     string Detail
-) : ClusterEvent(EventTable.ResourceFailed)
+) : ClusterEvent(SlotEventTypes.ResourceFailed)
 {
     /// <summary>Another host uses the address. That is no fault of this node, and moving the slot would not help, so
     /// the failure does not count towards the threshold.</summary>
@@ -127,22 +128,22 @@ public sealed record ResourceFailed(
 
 /// <summary>A stop failed or timed out: the resource may still run (O10).</summary>
 public sealed record ResourceUnknown(SlotId Slot, LogIndex Token, Incarnation Incarnation, string Detail)
-    : ClusterEvent(EventTable.ResourceUnknown);
+    : ClusterEvent(SlotEventTypes.ResourceUnknown);
 
 /// <summary>The failures of a node for a slot are forgotten: they expired, or an operator cleared them.</summary>
-public sealed record FailuresCleared(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.FailuresCleared);
+public sealed record FailuresCleared(SlotId Slot, NodeId Node) : ClusterEvent(SlotEventTypes.FailuresCleared);
 
 /// <summary>An operator wants the slot on a node.</summary>
-public sealed record MoveRequested(SlotId Slot, NodeId Target) : ClusterEvent(EventTable.MoveRequested)
+public sealed record MoveRequested(SlotId Slot, NodeId Target) : ClusterEvent(SlotEventTypes.MoveRequested)
 {
     /// <summary>When the leader ends the request; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
-public sealed record MoveExpired(SlotId Slot) : ClusterEvent(EventTable.MoveExpired);
+public sealed record MoveExpired(SlotId Slot) : ClusterEvent(SlotEventTypes.MoveExpired);
 
 /// <summary>An operator wants the slot stopped, on every node, until <see cref="StartRequested"/>.</summary>
-public sealed record StopRequested(SlotId Slot) : ClusterEvent(EventTable.StopRequested)
+public sealed record StopRequested(SlotId Slot) : ClusterEvent(SlotEventTypes.StopRequested)
 {
     /// <summary>When the leader ends the stop; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
@@ -155,59 +156,59 @@ public sealed record StopRequested(SlotId Slot) : ClusterEvent(EventTable.StopRe
 }
 
 /// <summary>An operator wants all slots stopped, also those that are added later.</summary>
-public sealed record ClusterStopRequested() : ClusterEvent(EventTable.ClusterStopRequested);
+public sealed record ClusterStopRequested() : ClusterEvent(ClusterEventTypes.ClusterStopRequested);
 
-public sealed record ClusterStartRequested() : ClusterEvent(EventTable.ClusterStartRequested);
+public sealed record ClusterStartRequested() : ClusterEvent(ClusterEventTypes.ClusterStartRequested);
 
 /// <summary>The slot may run again.</summary>
-public sealed record StartRequested(SlotId Slot) : ClusterEvent(EventTable.StartRequested);
+public sealed record StartRequested(SlotId Slot) : ClusterEvent(SlotEventTypes.StartRequested);
 
 /// <summary>An operator has requested a restart of the slot.</summary>
 /// <param name="Node">Its owner, which starts it again.</param>
-public sealed record RestartRequested(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.RestartRequested);
+public sealed record RestartRequested(SlotId Slot, NodeId Node) : ClusterEvent(SlotEventTypes.RestartRequested);
 
 /// <summary>An operator has requested a restart of a resource that runs on several nodes. This slot waits for its
 /// turn.</summary>
-public sealed record RestartQueued(SlotId Slot) : ClusterEvent(EventTable.RestartQueued);
+public sealed record RestartQueued(SlotId Slot) : ClusterEvent(SlotEventTypes.RestartQueued);
 
 /// <summary>The slot is not restarted after all.</summary>
-public sealed record RestartDropped(SlotId Slot) : ClusterEvent(EventTable.RestartDropped);
+public sealed record RestartDropped(SlotId Slot) : ClusterEvent(SlotEventTypes.RestartDropped);
 
-public sealed record MaintenanceEntered() : ClusterEvent(EventTable.MaintenanceEntered)
+public sealed record MaintenanceEntered() : ClusterEvent(ClusterEventTypes.MaintenanceEntered)
 {
     /// <summary>When the leader ends the maintenance; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
-public sealed record MaintenanceLeft() : ClusterEvent(EventTable.MaintenanceLeft);
+public sealed record MaintenanceLeft() : ClusterEvent(ClusterEventTypes.MaintenanceLeft);
 
 /// <summary>A part of the cluster is in maintenance from here on.</summary>
 /// <param name="Name">A node, <c>kind:nickname@home</c> or <c>group:nickname</c>. Everything that moves with it is in
 /// maintenance, too.</param>
-public sealed record PartMaintenanceEntered(string Name) : ClusterEvent(EventTable.PartMaintenanceEntered)
+public sealed record PartMaintenanceEntered(string Name) : ClusterEvent(ClusterEventTypes.PartMaintenanceEntered)
 {
     /// <summary>When the leader ends the maintenance; null: it lasts until an operator ends it.</summary>
     public DateTimeOffset? Until { get; init; }
 }
 
-public sealed record PartMaintenanceLeft(string Name) : ClusterEvent(EventTable.PartMaintenanceLeft);
+public sealed record PartMaintenanceLeft(string Name) : ClusterEvent(ClusterEventTypes.PartMaintenanceLeft);
 
 /// <summary>The node was fenced and cannot act any more. Frees all slots that it held, including unknown
 /// ones.</summary>
-public sealed record NodeFenced(NodeId Node, string By) : ClusterEvent(EventTable.NodeFenced);
+public sealed record NodeFenced(NodeId Node, string By) : ClusterEvent(NodeEventTypes.NodeFenced);
 
 /// <summary>The owner of an unknown slot was cut off the shared storage that the slot needs. Its host runs on. Frees
 /// this slot alone.</summary>
 /// <param name="By">A fence agent.</param>
-public sealed record SlotCutOff(SlotId Slot, LogIndex Token, string By) : ClusterEvent(EventTable.SlotCutOff);
+public sealed record SlotCutOff(SlotId Slot, LogIndex Token, string By) : ClusterEvent(SlotEventTypes.SlotCutOff);
 
 /// <summary>The file system of a free slot was mounted on a node without drcm, so no other node may mount it.</summary>
 /// <param name="Detail">Where, and what to do; at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record SlotOccupied(SlotId Slot, NodeId Node, string Detail) : ClusterEvent(EventTable.SlotOccupied);
+public sealed record SlotOccupied(SlotId Slot, NodeId Node, string Detail) : ClusterEvent(SlotEventTypes.SlotOccupied);
 
 /// <summary>A service that only one node at a time may run was started on a node without drcm.</summary>
 /// <param name="Detail">What to do; at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record ForeignFound(SlotId Slot, NodeId Node, string Detail) : ClusterEvent(EventTable.ForeignFound)
+public sealed record ForeignFound(SlotId Slot, NodeId Node, string Detail) : ClusterEvent(SlotEventTypes.ForeignFound)
 {
     /// <summary>Sockets, timers and paths that would start it again, separated by blanks; empty below
     /// <see cref="FeatureLevel.Third"/>.</summary>
@@ -215,45 +216,45 @@ public sealed record ForeignFound(SlotId Slot, NodeId Node, string Detail) : Clu
 }
 
 /// <summary>The service no longer runs on the node without drcm.</summary>
-public sealed record ForeignGone(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.ForeignGone);
+public sealed record ForeignGone(SlotId Slot, NodeId Node) : ClusterEvent(SlotEventTypes.ForeignGone);
 
 /// <summary>Another program or machine interferes with a floating address on a node.</summary>
 /// <param name="Detail">A clause with cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record AddressDisturbed(SlotId Slot, NodeId Node, AddressTrouble Trouble, string Detail)
-    : ClusterEvent(EventTable.AddressDisturbed);
+    : ClusterEvent(SlotEventTypes.AddressDisturbed);
 
 /// <summary>The interference with the address has been over for a while.</summary>
-public sealed record AddressSettled(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.AddressSettled);
+public sealed record AddressSettled(SlotId Slot, NodeId Node) : ClusterEvent(SlotEventTypes.AddressSettled);
 
 /// <summary>An interface for floating addresses does not work on a node.</summary>
 /// <param name="Link">As <see cref="IpAddressDefinition.Link"/>.</param>
-public sealed record LinkLost(NodeId Node, string Link, LinkFault Fault) : ClusterEvent(EventTable.LinkLost);
+public sealed record LinkLost(NodeId Node, string Link, LinkFault Fault) : ClusterEvent(NodeEventTypes.LinkLost);
 
 /// <summary>The interface has worked again for a while.</summary>
-public sealed record LinkRestored(NodeId Node, string Link) : ClusterEvent(EventTable.LinkRestored);
+public sealed record LinkRestored(NodeId Node, string Link) : ClusterEvent(NodeEventTypes.LinkRestored);
 
 /// <summary>A node cannot serve something at present. Where resources run changes only by other events.</summary>
 /// <param name="What">For example <c>check:haproxy</c>.</param>
 /// <param name="Why">A clause.</param>
-public sealed record NodeUnfit(NodeId Node, string What, string Why) : ClusterEvent(EventTable.NodeUnfit)
+public sealed record NodeUnfit(NodeId Node, string What, string Why) : ClusterEvent(NodeEventTypes.NodeUnfit)
 {
     /// <summary>The server of a database does not start on that node. From feature level 5 on.</summary>
     public bool FailsToStart { get; init; }
 }
 
 /// <summary>A node can serve again what <see cref="NodeUnfit"/> has named.</summary>
-public sealed record NodeFit(NodeId Node, string What) : ClusterEvent(EventTable.NodeFit);
+public sealed record NodeFit(NodeId Node, string What) : ClusterEvent(NodeEventTypes.NodeFit);
 
 /// <summary>Attempts to fence a node fail. Changes no state; it only informs every node.</summary>
 /// <param name="By">The fence agent.</param>
 /// <param name="Attempts">Number of failures in a row under this leader. Reported at 1, 2, 4, 8 and so on.</param>
 /// <param name="Detail">Why the last attempt failed, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record NodeFencingFailed(NodeId Node, string By, int Attempts, string Detail)
-    : ClusterEvent(EventTable.NodeFencingFailed);
+    : ClusterEvent(NodeEventTypes.NodeFencingFailed);
 
 /// <summary>The host of a node that is not up runs the DataReel Cluster Manager 1.x. That program starts all resources
 /// that it is listed for without asking, so none of them starts elsewhere until the node is up or fenced.</summary>
-public sealed record NodeOriginalHeard(NodeId Node) : ClusterEvent(EventTable.NodeOriginalHeard);
+public sealed record NodeOriginalHeard(NodeId Node) : ClusterEvent(NodeEventTypes.NodeOriginalHeard);
 
 /// <summary>Both voters of a pair have read the present voters; from here on either may continue alone (T1 to
 /// T6).</summary>
@@ -261,7 +262,7 @@ public sealed record NodeOriginalHeard(NodeId Node) : ClusterEvent(EventTable.No
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>:
 /// both.</param>
 public sealed record QuorumSoloArmed(LogIndex After, ImmutableArray<NodeId> ReportedBy)
-    : ClusterEvent(EventTable.QuorumSoloArmed)
+    : ClusterEvent(ClusterEventTypes.QuorumSoloArmed)
 {
     /// <summary>The nodes have different default gateways. The event is repeated when that changes.</summary>
     public bool GatewaysDiffer { get; init; }
@@ -269,60 +270,61 @@ public sealed record QuorumSoloArmed(LogIndex After, ImmutableArray<NodeId> Repo
 
 /// <summary>Neither node of the pair may continue alone any more, because another node is about to vote, or because no
 /// arbitrator is configured.</summary>
-public sealed record QuorumSoloDisarmed() : ClusterEvent(EventTable.QuorumSoloDisarmed);
+public sealed record QuorumSoloDisarmed() : ClusterEvent(ClusterEventTypes.QuorumSoloDisarmed);
 
 /// <summary>The node continues alone, in a generation of its own.</summary>
-public sealed record QuorumSoloEntered(NodeId Node) : ClusterEvent(EventTable.QuorumSoloEntered);
+public sealed record QuorumSoloEntered(NodeId Node) : ClusterEvent(ClusterEventTypes.QuorumSoloEntered);
 
 /// <summary>The other node of the pair votes again, and knows it.</summary>
 /// <param name="Node">The node that was alone.</param>
-public sealed record QuorumSoloLeft(NodeId Node) : ClusterEvent(EventTable.QuorumSoloLeft);
+public sealed record QuorumSoloLeft(NodeId Node) : ClusterEvent(ClusterEventTypes.QuorumSoloLeft);
 
 /// <summary>The node that continues alone needs no arbitrator for now: an operator has confirmed that the other node is
 /// switched off (T4). Changes nothing in the state.</summary>
 /// <param name="Node">The node that is switched off.</param>
 /// <param name="By">An operator, with the reason given.</param>
-public sealed record QuorumSoloConfirmed(NodeId Node, string By) : ClusterEvent(EventTable.QuorumSoloConfirmed);
+public sealed record QuorumSoloConfirmed(NodeId Node, string By) : ClusterEvent(ClusterEventTypes.QuorumSoloConfirmed);
 
 /// <summary>A split brain: both nodes of a pair continued alone, in generations with the same number (T5). This log
 /// belongs to the generation that counts.</summary>
 /// <param name="Node">The node whose generation lost.</param>
 /// <param name="Number">Number of both generations.</param>
 /// <param name="By">The run that had started the lost generation.</param>
-public sealed record QuorumConflict(NodeId Node, long Number, Incarnation By) : ClusterEvent(EventTable.QuorumConflict);
+public sealed record QuorumConflict(NodeId Node, long Number, Incarnation By)
+    : ClusterEvent(ClusterEventTypes.QuorumConflict);
 
 /// <summary>An operator continued the cluster without hosts that are lost for good, in a history that the node has
 /// started.</summary>
 /// <param name="Lost">Nodes whose spools are refused from here on.</param>
 /// <param name="By">The operator, with the reason given.</param>
 public sealed record ClusterRecovered(NodeId Node, ImmutableArray<NodeId> Lost, string By)
-    : ClusterEvent(EventTable.ClusterRecovered);
+    : ClusterEvent(ClusterEventTypes.ClusterRecovered);
 
 /// <summary>From here on, the node counts for leases, expiries and deaths (O11).</summary>
 /// <param name="After">Index of the voters that this was decided on.</param>
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node
 /// that is up.</param>
 public sealed record VoterAdded(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy)
-    : ClusterEvent(EventTable.VoterAdded);
+    : ClusterEvent(ClusterEventTypes.VoterAdded);
 
 /// <summary>Every node that is up has read the new values of L and D; the former values no longer count.</summary>
 /// <param name="After">Index of the values that were read.</param>
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node
 /// that is up.</param>
 public sealed record TimingSettled(LogIndex After, ImmutableArray<NodeId> ReportedBy)
-    : ClusterEvent(EventTable.TimingSettled);
+    : ClusterEvent(ClusterEventTypes.TimingSettled);
 
 /// <summary>The node no longer counts as a voter (O11). It may remain a node of the cluster.</summary>
 /// <param name="After">As in <see cref="VoterAdded"/>.</param>
 /// <param name="ReportedBy">As in <see cref="VoterAdded"/>.</param>
 public sealed record VoterRemoved(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy)
-    : ClusterEvent(EventTable.VoterRemoved);
+    : ClusterEvent(ClusterEventTypes.VoterRemoved);
 
 /// <summary>The rotation of the auth key has reached this step (O22).</summary>
 /// <param name="Fingerprint">SHA-256 of the new key in hex; does not reveal the key.</param>
 /// <param name="ConfirmedBy">Nodes that have confirmed the previous step: every node that is up.</param>
 public sealed record KeyRotationAdvanced(KeyStep Step, string Fingerprint, ImmutableArray<NodeId> ConfirmedBy)
-    : ClusterEvent(EventTable.KeyRotationAdvanced);
+    : ClusterEvent(ClusterEventTypes.KeyRotationAdvanced);
 
 /// <summary>Runs of a crontab were due while no node owned it. Its next owner reports them, once for each
 /// token.</summary>
@@ -338,13 +340,13 @@ public sealed record CronMissed(
     DateTimeOffset Until,
     int Count,
     string Detail
-) : ClusterEvent(EventTable.CronMissed);
+) : ClusterEvent(SlotEventTypes.CronMissed);
 
 /// <summary>Runs of a crontab were in progress when its node lost it. They continue on that node.</summary>
 /// <param name="Token">Token under which the runs began.</param>
 /// <param name="Detail">Which processes, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record CronInterrupted(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail)
-    : ClusterEvent(EventTable.CronInterrupted);
+    : ClusterEvent(SlotEventTypes.CronInterrupted);
 
 /// <summary>Result of <c>catch_up = once</c>: the owner that reported missed runs ran each of their lines once.
 /// Reported once for each token.</summary>
@@ -352,7 +354,7 @@ public sealed record CronInterrupted(SlotId Slot, LogIndex Token, NodeId Node, i
 /// <param name="Count">Number of lines that were run; 0: none.</param>
 /// <param name="Detail">Their exit codes, or why none ran; at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record CronCaughtUp(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail)
-    : ClusterEvent(EventTable.CronCaughtUp);
+    : ClusterEvent(SlotEventTypes.CronCaughtUp);
 
 /// <summary>A node has a complete copy of a directory, up to this push by the owner. Only some pushes are reported: the
 /// first one under a token, the first one after a failure or since that node came up, and the last one before a
@@ -361,7 +363,7 @@ public sealed record CronCaughtUp(SlotId Slot, LogIndex Token, NodeId Node, int 
 /// <param name="Slot">The slot whose owner pushed.</param>
 /// <param name="Detail">Amount of data, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
-    : ClusterEvent(EventTable.SyncFinished);
+    : ClusterEvent(ReplicaEventTypes.SyncFinished);
 
 /// <summary>A push failed or was refused; reported again only when the reason changes. The copy there is
 /// unchanged.</summary>
@@ -369,12 +371,12 @@ public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, Node
 /// <param name="Slot">As in <see cref="SyncFinished"/>.</param>
 /// <param name="Detail">Cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record SyncFailed(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
-    : ClusterEvent(EventTable.SyncFailed);
+    : ClusterEvent(ReplicaEventTypes.SyncFailed);
 
 /// <summary>Every configured node knows the features of the level: they are available from here on, and releases that
 /// do not know them are refused.</summary>
 /// <param name="Level">See <see cref="FeatureTable"/>.</param>
-public sealed record FeaturesEnabled(int Level) : ClusterEvent(EventTable.FeaturesEnabled);
+public sealed record FeaturesEnabled(int Level) : ClusterEvent(ClusterEventTypes.FeaturesEnabled);
 
 /// <summary>Steps of a key rotation. Before each step, every node that is up has confirmed the previous one.</summary>
 public enum KeyStep

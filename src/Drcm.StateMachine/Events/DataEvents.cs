@@ -1,15 +1,15 @@
 namespace Drcm.StateMachine.Events;
 
 /// <summary>A node keeps data that drcm would otherwise have destroyed. Repeated when their size has changed.</summary>
-public sealed record DataSetAside(NodeId Node, SetAsideData Data) : ClusterEvent(EventTable.DataSetAside);
+public sealed record DataSetAside(NodeId Node, SetAsideData Data) : ClusterEvent(ReplicaEventTypes.DataSetAside);
 
 /// <summary>Data that were set aside are no longer at their path.</summary>
-public sealed record DataRemoved(NodeId Node, string Path) : ClusterEvent(EventTable.DataRemoved);
+public sealed record DataRemoved(NodeId Node, string Path) : ClusterEvent(ReplicaEventTypes.DataRemoved);
 
 /// <summary>A node replaces, rewinds or deletes data, and keeps no copy of them.</summary>
 /// <param name="Subject">As in <see cref="SetAsideData"/>.</param>
 public sealed record DataReplaced(NodeId Node, string Subject, string Path, ReplacementGround Ground)
-    : ClusterEvent(EventTable.DataReplaced);
+    : ClusterEvent(ReplicaEventTypes.DataReplaced);
 
 /// <summary>Why drcm may destroy data without keeping them.</summary>
 public enum ReplacementGround

@@ -21,6 +21,18 @@ internal abstract class EventType(string name)
     /// <summary>The node, the slot and other details that an event concerns.</summary>
     /// <param name="index">Index of the event's log entry, which is the token of an assignment.</param>
     public abstract EventAbout About(ClusterEvent happened, LogIndex index);
+
+    public static EventType<T> Of<T>(
+        string storedName,
+        FieldsOf<T> fields,
+        SubjectOf<T> about,
+        int level = FeatureLevel.First
+    )
+        where T : ClusterEvent => new(storedName, fields, about) { Level = level };
+
+    /// <summary>A time that a later level has added at the end of an event.</summary>
+    public static DateTimeOffset? LastTime(ref StoredFields f, DateTimeOffset? time) =>
+        f.HasMore(time is not null) ? f.Time(time) : null;
 }
 
 internal sealed class EventType<T>(string name, FieldsOf<T> fields, SubjectOf<T> about) : EventType(name)

@@ -35,7 +35,7 @@ public sealed class EventCodecTests
 
     [Fact]
     public void All_EventsThatTheFirstReleaseLacks_HaveALevel() =>
-        Assert.All(EventTable.All.SkipWhile(e => e != EventTable.FeaturesEnabled), e =>
+        Assert.All(EventTable.All.SkipWhile(e => e != ClusterEventTypes.FeaturesEnabled), e =>
             Assert.True(
                 e.Level is > FeatureLevel.First and <= FeatureLevel.Newest,
                 $"{e.Name}: write the feature level of its release at the end of its row in {nameof(EventTable)}"

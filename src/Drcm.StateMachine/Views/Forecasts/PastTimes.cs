@@ -22,11 +22,11 @@ public sealed class PastTimes(Topology topology)
     {
         if (!_passages.TryGetValue(slot, out var passage))
             _passages[slot] = passage = new Passage();
-        if (name == EventTable.SlotAssigned.Name)
+        if (name == SlotEventTypes.SlotAssigned.Name)
             passage.Assigned = at;
-        else if (name == EventTable.SlotRevoked.Name)
+        else if (name == SlotEventTypes.SlotRevoked.Name)
             passage.Revoked = at;
-        else if (name == EventTable.ResourceStarted.Name)
+        else if (name == SlotEventTypes.ResourceStarted.Name)
         {
             // The first start of a database includes its setup, and says nothing about a promotion.
             if (passage.Started is null && slot.Resource.Kind.IsDatabase())
@@ -35,16 +35,16 @@ public sealed class PastTimes(Topology topology)
             Keep(_starts, slot.Resource, passage.Assigned, at, Before(slot).Select(b => b.Started));
             passage.Assigned = null;
         }
-        else if (name == EventTable.ResourceStopped.Name)
+        else if (name == SlotEventTypes.ResourceStopped.Name)
         {
             passage.Stopped = at;
             var awaited = Users(slot).Concat(Outlasted(slot));
             Keep(_stops, slot.Resource, passage.Revoked, at, awaited.Select(other => other.Stopped));
             passage.Revoked = null;
         }
-        else if (name == EventTable.ResourceFailed.Name)
+        else if (name == SlotEventTypes.ResourceFailed.Name)
             passage.Assigned = null;
-        else if (name == EventTable.ResourceUnknown.Name)
+        else if (name == SlotEventTypes.ResourceUnknown.Name)
             passage.Revoked = null;
     }
 

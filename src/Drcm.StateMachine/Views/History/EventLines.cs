@@ -80,7 +80,7 @@ public static class EventSentence
         var name = line.Event.PadRight(NameWidth);
         var stale = line.IsEffective ? "" : "[no effect] ";
         var isInner =
-            !isVerbose && (line.Event == EventTable.NodeStarted.Name || line.Event == EventTable.NodeDown.Name);
+            !isVerbose && (line.Event == NodeEventTypes.NodeStarted.Name || line.Event == NodeEventTypes.NodeDown.Name);
         // Many reasons already quote the detail.
         var detail =
             isInner || line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal)
