@@ -34,6 +34,10 @@ internal sealed partial class DebianFile
     /// <summary>The lines that cannot be parsed, each as <c>FILE:LINE</c>.</summary>
     public List<string> InvalidLines { get; } = [];
 
+    /// <summary>The value that the text between the quotes of a setting stands for.</summary>
+    public static string Unescaped(string text) =>
+        Escape().Replace(text, "${sign}").Replace("''", "'", StringComparison.Ordinal);
+
     private void Read(string path, int depth)
     {
         if (depth > DepthMax)
@@ -51,10 +55,7 @@ internal sealed partial class DebianFile
                 InvalidLines.Add($"{path}:{index + 1}");
                 continue;
             }
-            var (name, value) = (
-                match.Groups["name"].Value,
-                Escape().Replace(match.Groups["value"].Value, "${sign}").Replace("''", "'", StringComparison.Ordinal)
-            );
+            var (name, value) = (match.Groups["name"].Value, Unescaped(match.Groups["value"].Value));
             if (Included(name, Path.Combine(Path.GetDirectoryName(path)!, value)) is not { } included)
                 Values[name] = value;
             else

@@ -73,6 +73,9 @@ internal sealed record ReplicaContext(
     /// <summary>The TLS that cm.cfg demands now, without the name of a host; null: none.</summary>
     public Func<TlsRequirement?> Tls { get; init; } = () => null;
 
+    /// <summary>The option <c>pgbackrest</c> that cm.cfg has now; empty: none.</summary>
+    public Func<string> BackupCommand { get; init; } = () => "";
+
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
 
     /// <summary>No other node is listed for the database.</summary>

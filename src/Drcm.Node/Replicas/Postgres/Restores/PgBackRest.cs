@@ -3,8 +3,6 @@ using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Wal;
-using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Views.Text;
 
@@ -12,8 +10,7 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>Runs pgBackRest to choose and restore backups, from the repository into which <c>archive_command</c>
 /// writes.</summary>
-/// <param name="words">The program, and the options that name the repository.</param>
-internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> words)
+internal sealed class PgBackRest(DatabaseFiles files, PgBackRestProgram program)
 {
     private const string Program = "pgbackrest";
     private const string Setting = "archive_command";
@@ -22,52 +19,25 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     private static readonly TimeSpan InfoTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan RestoreTimeout = TimeSpan.FromDays(7);
 
-    /// <summary>Prefixes of the options that name the repository. The other options of <c>archive-push</c> are not
-    /// valid for a restore.</summary>
-    private static readonly string[] RepositoryOptions = ["--stanza", "--config", "--repo"];
-
     /// <exception cref="DatabaseException">The database does not archive with pgBackRest.</exception>
     public static async Task<PgBackRest> OfAsync(ReplicaContext context, CancellationToken cancellationToken) =>
         await FindAsync(context, cancellationToken)
         ?? throw new DatabaseException(
-            $"{Setting} does not call {Program} archive-push; restore with your own tool into a folder beside "
-                + $"{context.Files.Data}, and name that with --from"
+            $"drcm finds no {Program} archive-push in {Setting}; {PgBackRestProgram.HowToName}; "
+                + $"otherwise restore with your own tool into a folder beside {context.Files.Data}, "
+                + "and name that with --from"
         );
 
     /// <returns>Null: the database does not archive with pgBackRest.</returns>
-    public static async Task<PgBackRest?> FindAsync(ReplicaContext context, CancellationToken cancellationToken)
-    {
-        var files = context.Files;
-        // On a replica, drcm's own file empties the command.
-        var shared = context.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
-        var command = shared?.Split('=', 2)[1].Trim().Trim('\'')
-            ?? await DatabasePrograms.ReadSettingAsync(
-                files.Programs,
-                files.Settings,
-                Setting,
-                cancellationToken,
-                files.Owner
-            );
-        return WordsOf(command) is { IsEmpty: false } words ? new PgBackRest(files, words) : null;
-    }
+    public static async Task<PgBackRest?> FindAsync(ReplicaContext context, CancellationToken cancellationToken) =>
+        await PgBackRestProgram.FindAsync(context, cancellationToken) is { } found
+            ? new PgBackRest(context.Files, found)
+            : null;
 
     /// <summary>What the program says about its version: <c>pgBackRest 2.45</c>.</summary>
     /// <exception cref="DatabaseException">It does not run.</exception>
     public Task<string> VersionAsync(CancellationToken cancellationToken) =>
-        new PgBackRest(files, [words[0]]).RunAsync(["version"], InfoTimeout, cancellationToken);
-
-    /// <summary>Takes the program and its repository options from an <c>archive_command</c>.</summary>
-    /// <returns>Empty: it is another command.</returns>
-    internal static ImmutableArray<string> WordsOf(string command)
-    {
-        if (!ShellWords.TrySplit(command, out var all, out _) || !all.Contains("archive-push"))
-            return [];
-        if (Path.GetFileName(all[0]) != Program)
-            return [];
-        bool IsKept(string word) => RepositoryOptions.Any(name => word.StartsWith(name, StringComparison.Ordinal));
-        bool IsValue(int at) => IsKept(all[at - 1]) && !all[at - 1].Contains('=', StringComparison.Ordinal);
-        return [.. all.Where((word, at) => at == 0 || IsKept(word) || IsValue(at))];
-    }
+        program.VersionAsync(InfoTimeout, cancellationToken);
 
     /// <summary>The newest backup from which the WAL leads to that time. pgBackRest itself may choose one from a
     /// history that was given up.</summary>
@@ -114,8 +84,6 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         var time = backup.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
         string[] arguments =
         [
-            "restore",
-            $"--pg1-path={folder}",
             $"--set={backup.Label}",
             "--log-level-console=warn",
             .. options,
@@ -124,7 +92,7 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             $"--target-timeline={backup.Timeline}",
             "--target-action=pause",
         ];
-        return RunAsync(arguments, RestoreTimeout, cancellationToken);
+        return program.RestoreAsync(folder, arguments, RestoreTimeout, cancellationToken);
     }
 
     /// <summary>The timelines whose history file the archive has.</summary>
@@ -196,26 +164,8 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         }
     }
 
-    private async Task<string> RunAsync(string[] arguments, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        var output = new StringBuilder();
-        try
-        {
-            _ = await new DatabasePrograms(files).RunAsync(
-                "/usr/bin/env",
-                [.. words, .. arguments],
-                timeout,
-                cancellationToken,
-                text => output.Append(text)
-            );
-            return output.ToString();
-        }
-        catch (DatabaseException e)
-        {
-            var error = output.ToString().Split("ERROR: ", 2).Skip(1).FirstOrDefault()?.Split('\n')[0];
-            throw new DatabaseException($"{Program}: {error ?? e.Message}", e);
-        }
-    }
+    private Task<string> RunAsync(string[] arguments, TimeSpan timeout, CancellationToken cancellationToken) =>
+        program.RunAsync(arguments, timeout, cancellationToken);
 
     /// <param name="End">The WAL position up to which the backup must be replayed to be consistent.</param>
     private sealed record Backup(string Label, DateTimeOffset Stop, WalEnd End, long Bytes)

@@ -53,7 +53,7 @@ internal sealed class RestoredServer
     {
         var log = $"{Path.ChangeExtension(live.Log, null)}.restored.log";
         Files = live with { Data = folder, Settings = Path.Combine(folder, "drcm.conf"), Log = log };
-        (_live, _server) = (live, new DatabaseServer(Files));
+        (_live, _server) = (live, new DatabaseServer(Files) { EnvironmentOf = live });
     }
 
     public DatabaseFiles Files { get; }

@@ -35,6 +35,9 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private readonly DatabasePrograms _programs = new(files);
 
+    /// <summary>The cluster whose environment variables the server gets; null: its own.</summary>
+    public DatabaseFiles? EnvironmentOf { get; init; }
+
     public TimeProvider Time => files.Time;
 
     /// <summary>A wrapper around each start, which may repeat the start with other settings.</summary>
@@ -205,7 +208,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             "-o",
             string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
         ];
-        var serverEnvironment = new ServerEnvironment(files);
+        var serverEnvironment = new ServerEnvironment(EnvironmentOf ?? files);
         if (serverEnvironment.Problem is { } problem)
             notice?.Invoke(problem);
         try
