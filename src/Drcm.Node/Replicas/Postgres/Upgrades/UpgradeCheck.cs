@@ -15,6 +15,10 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
 {
     private const string ByHand = "upgrade by hand, as the manual describes";
 
+    private const string OtherArchive =
+        "prepare your backup tool for the new version, whose WAL begins with timeline 1 again. Keep the old archive "
+        + "and all backups: pgBackRest needs stanza-upgrade, and other tools need a second folder.";
+
     /// <summary>The longest path of the work folder, which holds sockets. The path of a socket has at most 107 bytes,
     /// and its name is part of that.</summary>
     private const int FolderBytesMax = 85;
@@ -73,7 +77,8 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         var (isReplica, archives) = (facts[1] == "t", facts[2] == "t");
         var backups = archives ? await PgBackRest.FindAsync(context, cancellationToken) : null;
         var bytes = isReplica ? long.Parse(facts[0]!, CultureInfo.InvariantCulture) : 0;
-        var problem = WhyTooOld(backups is null ? "" : await backups.VersionAsync(cancellationToken), places.Version)
+        var said = backups is null ? null : await backups.VersionAsync(cancellationToken);
+        var problem = WhyTooOld(said ?? "", places.Version)
             ?? await WhyNoProgramsAsync(cancellationToken)
             ?? (isReplica ? null : await WhyChangesMissedAsync(local, cancellationToken))
             ?? (isReplica ? null : await WhyRowsLostAsync(local, cancellationToken))
@@ -82,10 +87,11 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             throw new DatabaseException(problem);
         var archive =
             !archives ? null
-            : backups is null ? "the WAL of the new version begins with timeline 1 again, and needs an empty archive."
+            : backups is null ? OtherArchive
             : $"the archive refuses WAL until pg1-path is {places.Data}, and you have run pgbackrest stanza-upgrade.";
         string?[] warnings =
         [
+            archives ? WhyArchiveUnknown(said, places.Version) : null,
             archive,
             isReplica || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
             .. RowsWithFormerPlaces,
@@ -108,10 +114,27 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     internal static string? WhyTooOld(string said, int version)
     {
         var needed = PgBackRestVersions.GetValueOrDefault(Math.Min(version, PgBackRestVersions.Keys.Max()));
-        var number = string.Concat(said.Trim().Split(' ')[^1].TakeWhile(c => c == '.' || char.IsAsciiDigit(c)));
-        return Version.TryParse(number, out var present) && present < needed
+        return VersionIn(said) is { } present && present < needed
             ? $"pgBackRest {present} cannot archive PostgreSQL {version}; install {needed} or newer on all hosts"
             : null;
+    }
+
+    /// <summary>The warning that the archive is unchecked; null: this node's pgBackRest can be judged.</summary>
+    /// <param name="said">The output of <c>pgbackrest version</c>; null: no call of it was found.</param>
+    internal static string? WhyArchiveUnknown(string? said, int version)
+    {
+        var remedy =
+            said is null ? $"check that your backup tool supports it; {PgBackRestProgram.HowToName}"
+            : VersionIn(said) is null || !PgBackRestVersions.ContainsKey(version) ? "check that pgBackRest supports it"
+            : null;
+        return remedy is null ? null : $"drcm cannot tell whether the archive accepts PostgreSQL {version}: {remedy}.";
+    }
+
+    private static Version? VersionIn(string said)
+    {
+        var rest = said.Split("pgBackRest ").ElementAtOrDefault(1) ?? "";
+        var number = string.Concat(rest.TakeWhile(c => c == '.' || char.IsAsciiDigit(c)));
+        return Version.TryParse(number, out var version) ? version : null;
     }
 
     /// <summary>The nearest folder above the new data that exists.</summary>

@@ -33,6 +33,14 @@ public sealed class UpgradeRulesTests
     public void WhyTooOld_AVersionOfPgBackRest_IsComparedWithTheFirstThatFits(string said, int version, bool isOld) =>
         Assert.Equal(isOld, UpgradeCheck.WhyTooOld(said, version) is not null);
 
+    [Theory]
+    [InlineData("pgBackRest 2.55\nthe script is done\n", 18, false)]
+    [InlineData("pgBackRest 2.55\n", 19, true)]
+    [InlineData("archiver 3.1\n", 18, true)]
+    [InlineData(null, 18, true)]
+    public void WhyArchiveUnknown_WithoutTwoVersionsToCompare_Warns(string? said, int version, bool warns) =>
+        Assert.Equal(warns, UpgradeCheck.WhyArchiveUnknown(said, version) is not null);
+
     private static UpgradePlaces PlacesOf(string cluster) =>
         new(
             new("/var/lib/postgresql/15/main", "/etc/postgresql/15/main/postgresql.conf", "", 15, default!, ""),
