@@ -49,3 +49,31 @@ stop_archiving() {
     apply_with_restart archive_mode
     until_healthy
 }
+
+# archive_with COMMAND: applies that archive_command, with all other rows that were added.
+archive_with() {
+    remove_rows archive_command
+    printf '[CM_POSTGRES_SETTINGS]\nshop, archive_command = %s\n' "$1" | add_rows
+    apply
+    until_true "$patience" "n1 archives with $1" prints "^$1\$" sql 1 'show archive_command'
+}
+
+# pgBackRest behind a script, and the state of the backups. It stays behind timeout and nice for the later steps.
+step_backrest() {
+    local plan='drcm postgres restore shop --to 1s --dry-run'
+    archive
+    echo 'exec pgbackrest --stanza=shop archive-push "$@"' | put /usr/local/bin/archive 1 2 3
+    archive_with 'sh /usr/local/bin/archive %p'
+    typed 1 "$plan" 'set the option pgbackrest' 1234
+    printf '[CM_OPTIONS]\npostgres:shop, pgbackrest=pgbackrest --stanza=shop, backup_max_hours=1\n' | add_rows
+    apply
+    until_true "$patience" "n2 shows the last backup" \
+        holds '.databases[0].backups.newest != null' on 2 drcm status
+    typed 2 'drcm postgres status' 'The last good backup ended'
+    typed 1 "$plan"
+    remove_rows backup_max_hours
+    archive_with 'timeout 600 nice pgbackrest --stanza=shop archive-push %p'
+    typed 1 "$plan"
+    until_healthy
+    measured 'pgBackRest behind a script, and the state of the backups'
+}

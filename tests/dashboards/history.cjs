@@ -49,6 +49,8 @@ function split(add, instance) {
   add('drcm_slot_outage_seconds_total', slot, instance === 'n1' ? (i) => Math.max(0, i - fault) * scrape : seen(0, 3));
   add('drcm_database_primary', database, 1);
   add('drcm_database_standby_ready', database, seen(2, 0));
+  add('drcm_database_last_backup_timestamp_seconds', database, seen(1, 0));
+  add('drcm_database_first_backup_timestamp_seconds', database, seen(1, 0));
   add('drcm_database_role', { ...database, node: 'n1', role: 'primary' }, seen(1, null));
   add('drcm_database_role', { ...database, node: 'n2', role: 'primary' }, seen(null, 1));
   add('drcm_disk_ready', { ...disk, node: 'n1' }, seen(1, 0));

@@ -52,6 +52,7 @@ const cases = {
     assert.deepEqual((await see('Nodes down', 'split')).Value, [{ text: '1', colour: colour('red') }]);
     assert.equal(rows(await see('Nodes', 'split'), ['Node', 'State', 'Scraped', 'Quorum'])[0], 'n1|down|yes|no');
     assert.deepEqual(rows(await see('Databases', 'split')), ['shop|yes|n2|0']);
+    assert.deepEqual(rows(await see('Backups', 'split')), ['shop|none known|none known']);
     assert.deepEqual(rows(await see('Disks', 'split')), ['r0|1|no']);
     assert.deepEqual(rows(await see('Directories', 'split')), ['www|n2|n3|7 s']);
     // 3 s of an hour.

@@ -10,6 +10,9 @@ function databases(q) {
   const { known, constant } = q;
   const least = (name) => `min by (database) ${known(name)} ${orUnknown(q, name, 'database')}`;
   const ofCopy = (name) => ({ '{{database}} on {{node}}': `max by (database, node) ${known(name)}` });
+  const backup = (name, metric, unit) => ({
+    name, expr: `1000 * max by (database) ${known(metric)}`, look: { ...look.words([0, 'none known', 'red']), unit },
+  });
   const roles = ['down', 'promoting', 'standby', 'primary']
     .map((role, value) => constant(value, known('database_role', `role="${role}"`), 'database, node'));
   const primary = `count by (database, node) ${known('database_role', 'role="primary"')}`;
@@ -35,6 +38,12 @@ function databases(q) {
     }),
     graph('Replication lag', 'WAL that a replica lacks.', 'bytes', ofCopy('database_behind_bytes')),
     graph('Replay delay', 'Age of the data that queries on a replica see.', 's', ofCopy('database_delay_seconds')),
+    table('Backups', 'What pgBackRest lists on the primary. Databases with other backup tools are missing here.',
+      [24, 5], { field: 'Last good backup' }, [
+        { name: 'Database', label: 'database' },
+        backup('Last good backup', 'database_last_backup_timestamp_seconds', 'dateTimeFromNow'),
+        backup('Earliest restore', 'database_first_backup_timestamp_seconds', 'dateTimeAsIso'),
+      ]),
   ];
 }
 

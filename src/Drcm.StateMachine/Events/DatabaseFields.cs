@@ -73,6 +73,7 @@ internal static class DatabaseFields
             ReachesLostPrimary = f.HasMore(r?.ReachesLostPrimary == true) && f.Flag(r?.ReachesLostPrimary),
             FailsToStart = f.HasMore(r?.FailsToStart == true) && f.Flag(r?.FailsToStart),
             RefusesReplicas = f.HasMore(r?.RefusesReplicas == true) && f.Flag(r?.RefusesReplicas),
+            Backups = f.HasValue(r?.Backups is not null) ? f.Part(r?.Backups, Backups) : null,
         };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>
@@ -80,6 +81,13 @@ internal static class DatabaseFields
 
     private static ReplicaSettings Settings(ref StoredFields f, ReplicaSettings? s) =>
         new(f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.HasLowerLimit));
+
+    private static BackupState Backups(ref StoredFields f, BackupState? b) =>
+        new(
+            f.HasValue(b?.Newest is not null) ? f.Time(b?.Newest) : null,
+            f.HasValue(b?.Oldest is not null) ? f.Time(b?.Oldest) : null,
+            f.HasValue(b?.Error is not null) ? f.Text(b?.Error) : null
+        );
 
     private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) =>
         new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))

@@ -153,6 +153,8 @@ public sealed class ChangedRowTests
         ),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.KeepsLogicalSlots), false, true, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.PhysicalSlots), "", "barman", Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.BackupCommand), "", "pgbackrest", Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.BackupMaxHours), 0, 26, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Remote), "", "n2", Counts.AtOnce),
         (
             typeof(PostgresDefinition),
@@ -301,6 +303,8 @@ public sealed class ChangedRowTests
             "TlsAuthorities",
             "KeepsLogicalSlots",
             "PhysicalSlots",
+            "BackupCommand",
+            "BackupMaxHours",
         ];
         foreach (var (type, name, before, after, _) in Decided)
         {

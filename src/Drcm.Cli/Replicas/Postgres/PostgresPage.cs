@@ -1,6 +1,7 @@
 using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching.Status;
 using Drcm.StateMachine.Views.Status.Findings;
+using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
@@ -39,7 +40,22 @@ internal static class PostgresPage
         );
 
     private static string Of(ClusterStatus status, DatabaseLine line, TableModel replicas) =>
-        $"{Heading(status, line)}\n{Guarantees(line)}\n{PlainTable.Render(replicas)}{string.Concat(Settings(line))}";
+        $"{Heading(status, line)}\n{Guarantees(line)}\n{PlainTable.Render(replicas)}{string.Concat(Settings(line))}"
+        + string.Concat(Backups(line));
+
+    private static IEnumerable<string> Backups(DatabaseLine line)
+    {
+        static string WithDate(DateTimeOffset time) => TimeText.Short(time, DateTimeOffset.UnixEpoch);
+        if (line.Backups is { Newest: { } newest, Oldest: { } oldest })
+        {
+            yield return $"The last good backup ended at {WithDate(newest)}. "
+                + $"A restore can go back to {WithDate(oldest)} at most.\n";
+        }
+        if (line.Backups is { Error: { } error })
+            yield return $"{line.Primary} cannot check all backups: {error.TrimEnd('.')}.\n";
+        else if (line.Backups is { Newest: null })
+            yield return "pgBackRest has NO GOOD BACKUP of these data; take a full backup.\n";
+    }
 
     private static IEnumerable<string> Settings(DatabaseLine line)
     {

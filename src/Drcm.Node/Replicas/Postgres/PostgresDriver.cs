@@ -116,7 +116,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             .. ReplicaProblem.IfAny(
                 ProblemCode.Archive,
                 ProblemEffects.BackupsAtRisk,
-                _order is Serve or DemoteForSwitchover ? _upkeep.Archive.Problem : null
+                _order is Serve or DemoteForSwitchover ? _upkeep.Archive.Problem ?? _upkeep.Backups.Problem : null
             ),
             .. DifferencesFromPrimary(isFollowing: _order is Follow),
             .. ReplicaProblem.IfAny(
@@ -343,6 +343,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             Late = _serverWatch.Late,
             UserSlots = _upkeep.Slots.Left,
             IsArchiveBehind = _upkeep.Archive.IsBehind,
+            Backups = _upkeep.Backups.State,
         };
 
     private long? ReplicationLagOf(OrderProgress progress, ServerFacts replica) =>

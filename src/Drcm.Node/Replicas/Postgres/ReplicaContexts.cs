@@ -116,6 +116,8 @@ internal sealed class ReplicaContexts(
             Nodes = () => [.. NodesOf(row.Id).SelectMany(node => node.KeepAliveAddresses)],
             IsOnlyReplica = () => NodesOf(row.Id).All(node => node.Id == self),
             WantedSettings = () => SharedSettings.Of(configured(), name, Slots().Settings),
+            BackupCommand = () => CurrentRow(row).BackupCommand,
+            BackupMaxHours = () => CurrentRow(row).BackupMaxHours,
             Slots = Slots,
             Clients = () => ClientAddress.Of(configured(), row.Id),
             HasSlots = () => CurrentRow(row).SyncCopies > 1 || Slots().Logical,

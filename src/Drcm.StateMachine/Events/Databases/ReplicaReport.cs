@@ -98,6 +98,9 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>A primary: so much WAL waits for the archive that replicas may no longer have all of it.</summary>
     public bool IsArchiveBehind { get; init; }
 
+    /// <summary>A primary: the state of the backups; null: unknown. Only the status uses that.</summary>
+    public BackupState? Backups { get; init; }
+
     /// <summary>A primary: the users' replication slots that other nodes lack, as a list for people; empty: it has
     /// none.</summary>
     public string UserSlots { get; init; } = "";
@@ -146,6 +149,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && IsLate == other.IsLate
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
+        && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())
         && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 

@@ -63,6 +63,9 @@ public sealed record DatabaseLine(
     /// <summary>The delay of a remote copy that raises an alert, in milliseconds; null if no copy is remote.</summary>
     public long? RemoteDelayMs { get; init; }
 
+    /// <summary>The backups as the primary reports them; null without a primary, or without pgBackRest.</summary>
+    public BackupState? Backups { get; init; }
+
     /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They
     /// raise no alert.</summary>
     public ImmutableArray<string> Doubts
@@ -97,6 +100,7 @@ public sealed record DatabaseLine(
         {
             IsNew = database is null,
             OnlySite = seen.OnlySite,
+            Backups = seen.Primary is { } node ? view.Of(node)?.Backups : null,
             HasAsyncCommits = seen.HasAsyncCommits,
             WhyCommitsWait = seen.WhyCommitsWait,
             Doubts = [.. DatabaseDoubts.Of(seen, state)],

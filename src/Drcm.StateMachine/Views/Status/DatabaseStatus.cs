@@ -50,11 +50,23 @@ internal sealed class DatabaseStatus : ReplicaStatus
     private static readonly ReplicaGauge Archive = new(
         "drcm_database_archive_at_risk",
         "",
-        "1: the WAL archive refuses a file, is far behind, or may have a gap."
+        "1: the WAL archive refuses a file, is far behind, or may have a gap; or backup_max_hours is exceeded."
+    );
+
+    private static readonly ReplicaGauge LastBackup = new(
+        "drcm_database_last_backup_timestamp",
+        "s",
+        "End of the last good backup, since 1970; 0: none is known."
+    );
+
+    private static readonly ReplicaGauge FirstBackup = new(
+        "drcm_database_first_backup_timestamp",
+        "s",
+        "End of the first good backup, before which no restore can go, since 1970; 0: none is known."
     );
 
     public override ImmutableArray<ReplicaGauge> Gauges { get; } =
-    [Primary, Ready, Awaited, Role, Behind, Delay, Archive];
+    [Primary, Ready, Awaited, Role, Behind, Delay, Archive, LastBackup, FirstBackup];
 
     public override IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view) =>
         ReplicatedDatabases
@@ -91,6 +103,11 @@ internal sealed class DatabaseStatus : ReplicaStatus
             var remark = DatabaseRemarks.Archive(database.Slot.Resource.Nickname);
             var isAtRisk = state.Nodes.GetValueOrDefault(primary)?.Unfit.ContainsKey(remark) == true;
             yield return new(Archive, isAtRisk, [name]);
+        }
+        if (line.Backups is { } backups)
+        {
+            yield return new(LastBackup, backups.Newest?.ToUnixTimeSeconds() ?? 0, [name]);
+            yield return new(FirstBackup, backups.Oldest?.ToUnixTimeSeconds() ?? 0, [name]);
         }
         foreach (var copy in line.Copies.Where(copy => copy is { Role: not null, SilentMs: null }))
         {

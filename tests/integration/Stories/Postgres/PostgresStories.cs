@@ -23,7 +23,9 @@ public sealed partial class PostgresStories
         var dashboard = new DashboardFile("cluster.json").Expressions;
         var shown = dashboard.SelectMany(e => DatabaseMetric().Matches(e)).Select(m => m.Value).Distinct().ToArray();
         Assert.NotEmpty(shown);
-        Assert.All(shown, name => Assert.Contains($"\n{name}{{", report.Metrics, StringComparison.Ordinal));
+        // This database has no backups.
+        var expected = shown.Where(name => !name.Contains("_backup_", StringComparison.Ordinal));
+        Assert.All(expected, name => Assert.Contains($"\n{name}{{", report.Metrics, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class RestorePostgresStories : IDisposable
         await using var shop = await BeginAsync();
         var first = await InsertAsync(shop[1], 1);
         await ShopCluster.RunAsync(shop[1], "drcm postgres switchover shop node2");
+        await shop.UntilAsync("the status has the backup", s => s.Databases is [{ Backups.Newest: not null }]);
         var second = await InsertAsync(shop[2], 2);
         await InsertAsync(shop[2], 3);
 

@@ -435,6 +435,11 @@ public sealed class MessageCodecTests
             DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
             Copied = random.Chance(0.5) ? random.Below(101) : null,
             UserSlots = AnyText(random, 9),
+            Backups = new BackupState(
+                random.Chance(0.5) ? DateTimeOffset.UnixEpoch.AddDays(2) : null,
+                random.Chance(0.5) ? DateTimeOffset.UnixEpoch.AddDays(1) : null,
+                random.Chance(0.5) ? AnyText(random, 9) : null
+            ),
             Settings = new ReplicaSettings(
                 AnyText(random, 9),
                 "",

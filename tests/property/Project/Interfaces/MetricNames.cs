@@ -177,7 +177,7 @@ internal static partial class MetricNames
             {
                 Status = world.Status with { Nodes = [.. world.Status.Nodes.Select(n => n with { Site = "oslo" })] },
                 Replicas = DatabaseStatus
-                    .Readings(Shop(), LineOf(Shop()), world.State)
+                    .Readings(Shop(), LineOf(Shop()) with { Backups = new BackupState(null, null, null) }, world.State)
                     .ToLookup(reading => reading.Gauge),
             };
         }

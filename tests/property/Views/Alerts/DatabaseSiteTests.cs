@@ -136,6 +136,23 @@ public sealed class DatabaseSiteTests
     }
 
     [Fact]
+    public void Page_StateOfTheBackups_SaysOnlyWhatIsKnown()
+    {
+        static DateTimeOffset Day(int day) => new(new DateTime(2026, 5, day, 2, 0, 0, DateTimeKind.Local));
+        var (status, line) = (Status, Status.Databases[0] with { Primary = "n1" });
+        string Added(BackupState state) =>
+            PostgresPage.Of(status, [line with { Backups = state }])[PostgresPage.Of(status, [line]).Length..];
+
+        Assert.Equal(
+            "The last good backup ended at 2026-05-09 02:00:00. "
+                + "A restore can go back to 2026-05-01 02:00:00 at most.\n",
+            Added(new(Day(9), Day(1), null))
+        );
+        Assert.Equal("n1 cannot check all backups: repo1: away.\n", Added(new(null, null, "repo1: away")));
+        Assert.Contains("NO GOOD BACKUP", Added(new(null, null, null)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Forecast_DatabaseStartsNowhere_PromisesNoStart()
     {
         BreakDatabase();

@@ -76,6 +76,9 @@ internal sealed record ReplicaContext(
     /// <summary>The option <c>pgbackrest</c> that cm.cfg has now; empty: none.</summary>
     public Func<string> BackupCommand { get; init; } = () => "";
 
+    /// <summary>The option <c>backup_max_hours</c> that cm.cfg has now; 0: none.</summary>
+    public Func<int> BackupMaxHours { get; init; } = () => 0;
+
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
 
     /// <summary>No other node is listed for the database.</summary>

@@ -111,8 +111,16 @@ internal sealed class PgBackRestProgram(DatabaseFiles files, PgBackRestCommand c
         catch (DatabaseException e)
         {
             var error = output.ToString().Split("ERROR: ", 2).Skip(1).FirstOrDefault()?.Split('\n')[0];
-            throw new DatabaseException($"pgbackrest: {error ?? e.Message}", e);
+            throw new DatabaseException($"pgbackrest: {WithoutSecrets(error ?? e.Message)}", e);
         }
+    }
+
+    /// <summary>Hides the secrets of the call and of the server's environment in a message.</summary>
+    public string WithoutSecrets(string message)
+    {
+        var variables = new ServerEnvironment(files).Variables.Select(variable => variable.Split('=', 2));
+        var words = variables.Select(parts => $"{parts[0]}={ShellWords.Quoted(parts[1])}").Append(Text);
+        return Secrets.Of(string.Join(' ', words)).Hide(message);
     }
 
     /// <summary>The value of a setting as PostgreSQL reads it.</summary>

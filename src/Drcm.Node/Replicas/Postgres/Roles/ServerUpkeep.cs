@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Restores;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
@@ -34,6 +35,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     private bool _isUnitMasked;
 
     public WalArchive Archive { get; } = new(context);
+
+    public BackupWatch Backups { get; } = new(context);
 
     public SettingsRollout SettingsRollout { get; } = new(context, maintenance);
 
@@ -94,6 +97,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             await Slots.ServeAsync(serve.List, session, cancellationToken);
             await KeepSlotsAsync(serve.List, session, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
+            if (Backups.IsDue && await session.OneAsync("show archive_command", cancellationToken) is { } command)
+                Backups.Begin(command, cancellationToken);
         }
         // The followed primary is the one that has used the promotion at the order's log index.
         Primary =

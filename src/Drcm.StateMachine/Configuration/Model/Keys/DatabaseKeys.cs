@@ -8,6 +8,7 @@ internal static class DatabaseKeys
 {
     private const int SyncCopiesMax = Limits.NodesMax - 1;
     private const int SlotCharsMax = 63;
+    private const int BackupHoursMax = 365 * 24;
 
     public static ImmutableArray<ConfigKey<ResourceDefinition>> All { get; } =
     [
@@ -63,7 +64,7 @@ internal static class DatabaseKeys
             "Command that undoes before_move. It runs after each move, cancelled move and takeover, and must do no "
                 + "harm if it runs again.",
             "/usr/local/bin/resume",
-            (options, r) => IsMoveCommand(options, "after_move", r)
+            (options, r) => IsCommand(options, "after_move", r)
         ),
         Of(
             "before_move_timeout",
@@ -132,6 +133,26 @@ internal static class DatabaseKeys
             "barman",
             HasSlots
         ),
+        Text(
+            "pgbackrest",
+            d => d.BackupCommand,
+            (d, value) => d with { BackupCommand = value },
+            "How drcm calls pgBackRest if archive_command hides it in a script. drcm appends arguments such as info.",
+            "pgbackrest --stanza=shop",
+            HasBackupCommand,
+            FeatureLevel.Fifth
+        ),
+        Of(
+            "backup_max_hours",
+            KeyTypes.Number("hours", 0, BackupHoursMax),
+            0,
+            "0",
+            d => d.BackupMaxHours,
+            (d, value) => d with { BackupMaxHours = value },
+            "The alert check-bad is sent when the last good backup of pgBackRest is older than this. 0: never.",
+            "26",
+            level: FeatureLevel.Fifth
+        ),
     ];
 
     private static KeyType<SyncMode> SyncWords =>
@@ -178,7 +199,8 @@ internal static class DatabaseKeys
         Func<DatabaseDefinition, string, DatabaseDefinition> set,
         string meaning,
         string example,
-        Func<KeyValues, ResourceDefinition, bool>? hasKey = null
+        Func<KeyValues, ResourceDefinition, bool>? hasKey = null,
+        int level = FeatureLevel.Fourth
     ) =>
         Key(
             name,
@@ -188,9 +210,23 @@ internal static class DatabaseKeys
             (r, value) => r is DatabaseDefinition database ? set(database, value) : r,
             meaning,
             $"postgres:shop, {name}={example}",
-            level: FeatureLevel.Fourth,
+            level: level,
             hasKey: hasKey ?? ((options, r) => IsOfDatabase(options, name, r))
         );
+
+    private static bool HasBackupCommand(KeyValues options, ResourceDefinition resource) =>
+        IsCommand(options, "pgbackrest", resource)
+        && (
+            !DatabaseDefinition.Names(options.Find("pgbackrest")?.Text).Any(IsOfOneCall)
+            || WithoutEffect(
+                options,
+                "pgbackrest",
+                $"pgbackrest of {resource.Id} is a whole command, but drcm appends its own arguments",
+                "write only the program and its repository, as in pgbackrest=pgbackrest --stanza=shop"
+            )
+        );
+
+    private static bool IsOfOneCall(string word) => word is "archive-push" or "%p" or "%f";
 
     private static bool HasSlots(KeyValues options, ResourceDefinition resource) =>
         IsOfDatabase(options, "physical_slots", resource)
@@ -210,7 +246,7 @@ internal static class DatabaseKeys
         || !name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_');
 
     private static bool HasBeforeMove(KeyValues options, ResourceDefinition resource) =>
-        IsMoveCommand(options, "before_move", resource)
+        IsCommand(options, "before_move", resource)
         && (
             options.Find("before_move") is not { Text.Length: > 0 }
             || options.Find("after_move") is { Text.Length: > 0 }
@@ -222,7 +258,7 @@ internal static class DatabaseKeys
             )
         );
 
-    private static bool IsMoveCommand(KeyValues options, string key, ResourceDefinition resource) =>
+    private static bool IsCommand(KeyValues options, string key, ResourceDefinition resource) =>
         IsOfDatabase(options, key, resource)
         && (
             options.Find(key) is not { Text: { Length: > 0 } command }

@@ -36,6 +36,12 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>The <see cref="Names"/> of slots that exist on each node.</summary>
     public string PhysicalSlots { get; init; } = "";
 
+    /// <summary>The shell text that calls the backup tool; empty: it is taken from the server's settings.</summary>
+    public string BackupCommand { get; init; } = "";
+
+    /// <summary>The age of the last good backup that raises an alert; 0: none does.</summary>
+    public int BackupMaxHours { get; init; }
+
     /// <summary>The names in an option: separated by blanks, or <c>none</c>.</summary>
     public static ImmutableArray<string> Names(string? option) =>
         option is null or "none" ? [] : [.. option.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
