@@ -90,6 +90,9 @@ public class SoloCore
             return TimeSpan.MaxValue;
         if (_sentAt is not { } sent)
             return TimeSpan.Zero;
+        // The takeover waits only for this sample.
+        if (_flushedAt is { } flushed && sent < flushed)
+            return flushed;
         var silentFrom = _voiceAt is { } voice ? voice + timing.KeepAliveInterval : TimeSpan.Zero;
         var soon = sent + SampleInterval;
         return isAlone || silentFrom <= soon
@@ -122,7 +125,9 @@ public class SoloCore
         if (answer.PeerAnswered && !MayPeerBoot)
             IsConfirmed = false;
         var isArbitrated = answer.ArbitratorAnswered || IsConfirmed || IsReleased;
-        var isHeard = _voiceAt is { } voice && voice >= sample.SentAt - (timing.KeepAliveInterval * 1.5);
+        // The peer is silent if its keep-alive was due when the sample left, and is half an interval late by now.
+        var interval = timing.KeepAliveInterval;
+        var isHeard = _voiceAt is { } voice && (voice > sample.SentAt - interval || voice >= now - (interval * 1.5));
         if (isArbitrated && !isHeard && now < leaseEnd)
             Keep(sample.SentAt);
         if (!isArbitrated || isHeard || (answer.PeerAnswered && !IsReleased))

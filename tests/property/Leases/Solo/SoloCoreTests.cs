@@ -119,6 +119,29 @@ public sealed class SoloCoreTests
         Assert.True(core.HasTaken);
     }
 
+    [Fact]
+    public void NextSample_AfterTheFlush_IsDueAtOnce()
+    {
+        var core = Core(SoloRules.All);
+        core.EndSample(core.Begin(_now), _now, default, null, D);
+        core.Flushed(_now + Step);
+        Assert.Equal(_now + Step, core.NextSample(isAlone: true));
+    }
+
+    /// <summary>T1. The times are keep-alive intervals after the newest message of the other node.</summary>
+    [Theory]
+    [InlineData(1.0, 2.0, true)]
+    [InlineData(1.0, 1.4, false)]
+    [InlineData(0.9, 2.0, false)]
+    public void EndSample_SoonAfterAMessage_CountsIfTheNextOneIsLate(double sent, double ended, bool counts)
+    {
+        var (core, interval) = (Core(SoloRules.All), Cluster3.Definition.Timing.KeepAliveInterval);
+        core.Voice(_now);
+        var answer = new SampleAnswer(ArbitratorAnswered: true, PeerAnswered: false, IsProof: false);
+        core.EndSample(core.Begin(_now + (interval * sent)), _now + (interval * ended), answer, null, D);
+        Assert.Equal(counts ? SoloObstacle.TooEarly : SoloObstacle.Heard, core.Obstacle);
+    }
+
     /// <summary>T4. An operator's confirmation replaces the arbitrator until a message from the other node
     /// arrives.</summary>
     [Theory]
