@@ -27,6 +27,8 @@ internal static class DaemonHost
     /// have been released.</exception>
     public static async Task<int> RunAsync(DaemonArguments arguments)
     {
+        // Comes first, because the lease of the former daemon is running out.
+        DaemonPriority.Take();
         using var signals = new ServiceSignals();
         var identity = IdentityReader.Read(arguments);
         // The exporter for OpenTelemetry makes its own connections.
@@ -90,6 +92,12 @@ internal static class DaemonHost
         ConfigurationReport.Write(identity.Config, identity.ConfigFile, logger);
         foreach (var fault in BestEffort.Read(() => KeyFaults(identity), []))
             logger.LogWarning("{Line}", $"{fault.What}; {fault.Remedy}");
+        if (DaemonPriority.Refusal is { } error)
+            logger.LogWarning(
+                "the host refuses drcmd a real-time priority ({Error}), so it may lose its lease on a busy host; "
+                    + "give it CAP_SYS_NICE and real-time runtime in its control group, or raise dead_node_count",
+                error
+            );
         await new Leftovers(identity, loggers).SweepCrontabsAsync();
         var daemon = host.Services.GetRequiredService<Daemon>();
         var reload = new Reload(

@@ -25,15 +25,17 @@ internal static unsafe partial class RawPosix
 
     private const short SetSigDef = 0x04;
     private const short SetSigMask = 0x08;
+    private const short SetPolicy = 0x20;
     private const short SetSid = 0x80;
 
     /// <summary>Sets the attributes of a child that has its own session and process group, and no ignored or blocked
     /// signals.</summary>
-    internal static void AttributesOfSession(byte* attributes)
+    /// <param name="resetsPriority">The child gets SCHED_OTHER, which is the policy of new attributes.</param>
+    internal static void AttributesOfSession(byte* attributes, bool resetsPriority = false)
     {
         var signals = stackalloc byte[OpaqueBytes];
         _ = AttributesInit(attributes);
-        _ = AttributesSetFlags(attributes, SetSigDef | SetSigMask | SetSid);
+        _ = AttributesSetFlags(attributes, (short)(SetSigDef | SetSigMask | SetSid | (resetsPriority ? SetPolicy : 0)));
         _ = SigFillSet(signals);
         _ = AttributesSetSigDefault(attributes, signals);
         _ = SigEmptySet(signals);

@@ -1,4 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.Node.Host.Native;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
@@ -27,6 +28,15 @@ public sealed class UnitTests
                 .EnumerateFiles(Path.Combine(RepositoryScripts.Root, "packaging/systemd"))
                 .Select(f => Path.GetFileName(f)),
         ];
+
+    [Theory]
+    [InlineData("drcm.service")]
+    [InlineData("drcm-witness@.service")]
+    public void Unit_OfADaemon_AsksForItsPriority(string name) =>
+        Assert.Contains(
+            $"Environment={DaemonPriority.Variable}=realtime",
+            File.ReadLines(Path.Combine(RepositoryScripts.Root, "packaging/systemd", name))
+        );
 
     [Theory]
     [MemberData(nameof(Units))]

@@ -35,7 +35,7 @@ internal static unsafe class Spawn
         var arguments = new StringVector(argv);
         var variables = new StringVector(environment);
         var places = new StringVector([path, directory, "/dev/null"]);
-        RawPosix.AttributesOfSession(attributes);
+        RawPosix.AttributesOfSession(attributes, resetsPriority: DaemonPriority.IsGranted);
         _ = RawPosix.ActionsInit(actions);
         try
         {
