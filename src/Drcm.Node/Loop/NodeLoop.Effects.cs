@@ -111,7 +111,7 @@ internal sealed partial class NodeLoop : INodeEffects
     {
         _parts.LeaseMargin.Moved(_parts.Clock.Now, leaseEnd);
         _parts.Lease.Write(leaseEnd);
-        _parts.FloatingAddresses.LeaseMoved(leaseEnd);
+        _parts.FloatingAddresses.LeaseMoved(leaseEnd, _core.StopBudget);
         _parts.Replicator.LeaseMoved(leaseEnd);
         _parts.Databases.Watch?.LeaseMoved(leaseEnd);
     }

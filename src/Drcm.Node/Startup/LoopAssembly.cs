@@ -81,7 +81,8 @@ internal sealed class LoopAssembly
             databases.LookAgain(resource);
             loop.Notice((host, now) => host.ProcessEnded(now, resource));
         };
-        floating.Start(identity.Definition, spool.Adopted, spool.Lease.Inherited, identity.Local.AnnounceInterval);
+        var (leaseEnd, deadline) = (spool.Lease.Inherited, _node.Protection.Guard.FormerDeadline);
+        floating.Start(identity.Definition, spool.Adopted, leaseEnd, deadline, identity.Local.AnnounceInterval);
     }
 
     private NodeCoreOptions Options(NodeIdentity identity, SpoolAssembly spool) =>
@@ -97,6 +98,7 @@ internal sealed class LoopAssembly
             Promises = spool.Opened.Promises,
             Adopted = spool.Adopted,
             InheritedLeaseEnd = spool.Lease.Inherited,
+            InheritedDeadline = _node.Protection.Guard.FormerDeadline,
             IsGuarded = false,
             LooksForMounts = true,
             Links = Links.First,

@@ -76,7 +76,9 @@ internal sealed class HeldLease(
     /// <summary>A lease that had ended before this run began gets no new release time. If S is longer now, the gate
     /// would otherwise reopen an address that another node has.</summary>
     private TimeSpan DeadlineOf(TimeSpan leaseEnd) =>
-        leaseEnd <= beganAt ? leaseEnd : ReleaseSchedule.Deadline(leaseEnd, view.Timing.StopBudget);
+        leaseEnd <= beganAt ? leaseEnd
+        : leaseEnd == pair.LeaseEnd ? ReleaseSchedule.Deadline(leaseEnd, view.Timing.StopBudget)
+        : ReleaseSchedule.InheritedDeadline(leaseEnd, view.Timing.StopBudget, options.InheritedDeadline);
 
     private TimeSpan? GivenUp(TimeSpan now) =>
         _order.Deadline is { } before

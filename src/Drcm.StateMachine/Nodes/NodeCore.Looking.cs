@@ -14,6 +14,9 @@ public partial class NodeCore
     /// <summary>Until when this incarnation may act on its own lease; null: no lease.</summary>
     public TimeSpan? LeaseEnd => _pair.LeaseEnd;
 
+    /// <summary>S, as it applies to <see cref="LeaseEnd"/>.</summary>
+    public TimeSpan StopBudget => _lease.View.Timing.StopBudget;
+
     /// <summary>This node leads the log, and its projection is complete.</summary>
     public bool IsLeading => _leader.IsLeading;
 

@@ -22,6 +22,9 @@ public sealed record NodeCoreOptions : LeaseCoreOptions
     /// but nothing may start.</summary>
     public TimeSpan? InheritedLeaseEnd { get; init; }
 
+    /// <summary>The newest deadline that the previous incarnation of this boot gave its guard.</summary>
+    public TimeSpan? InheritedDeadline { get; init; }
+
     /// <summary>A guard is running from the beginning. False: <see cref="OwnHost.GuardChanged"/> reports it.</summary>
     public bool IsGuarded { get; init; } = true;
 

@@ -74,6 +74,9 @@ internal sealed record WorldRules
     /// <summary>O17. Off: nothing ends a frozen daemon, and it continues its actions when it wakes.</summary>
     public bool HasDeadlineTimer { get; init; } = true;
 
+    /// <summary>O16. Off: a new daemon adds its own S/2 to the lease that it has inherited.</summary>
+    public bool InheritsDeadline { get; init; } = true;
+
     /// <summary>O18. Off: a floating address answers as long as it is on the interface.</summary>
     public bool HasGate { get; init; } = true;
 

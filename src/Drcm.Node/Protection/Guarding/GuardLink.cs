@@ -55,6 +55,7 @@ internal sealed unsafe class GuardLink : IDisposable
         );
         _wake = new GuardWake(runDir);
         FormerStoodStillFor = _memory.StoodStillFor;
+        FormerDeadline = _memory.Order.Deadline;
         Attach(watchdog);
         Follow(definition);
         groups.Changed = WriteTable;
@@ -67,6 +68,9 @@ internal sealed unsafe class GuardLink : IDisposable
     /// <summary>How long the previous daemon had not run when it was killed:
     /// <see cref="GuardMemory.StoodStillFor"/>.</summary>
     public TimeSpan FormerStoodStillFor { get; }
+
+    /// <summary>The newest deadline of the previous daemon; null: there was none in this boot.</summary>
+    public TimeSpan? FormerDeadline { get; }
 
     /// <summary>Length of the lease, L. After this time of silence, guard and daemon each treat the other as
     /// frozen.</summary>

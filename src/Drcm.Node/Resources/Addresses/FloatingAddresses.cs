@@ -37,8 +37,8 @@ internal sealed class FloatingAddresses : IDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly ConcurrentDictionary<ResourceId, string> _removedFrom = new();
     private TimeSpan? _leaseEnd;
-    private TimeSpan? _orderedFor;
-    private TimeSpan _stopBudget;
+    private TimeSpan? _deadline;
+    private (TimeSpan? LeaseEnd, TimeSpan? Deadline) _ordered;
     private TimeSpan _deadAfter;
     private bool _isGateStuck;
     private Rows _held = Rows.None;
@@ -106,11 +106,19 @@ internal sealed class FloatingAddresses : IDisposable
     /// <param name="adopted">The resources that the previous incarnation left running, under
     /// <paramref name="leaseEnd"/>.</param>
     /// <param name="announceInterval">Zero: an address is announced only when it starts here.</param>
-    public void Start(ClusterDefinition definition, RunTable adopted, TimeSpan? leaseEnd, TimeSpan announceInterval)
+    public void Start(
+        ClusterDefinition definition,
+        RunTable adopted,
+        TimeSpan? leaseEnd,
+        TimeSpan? deadline,
+        TimeSpan announceInterval
+    )
     {
         _gate.Start();
         _claims.Start();
         _leaseEnd = leaseEnd;
+        if (leaseEnd is { } end)
+            _deadline = ReleaseSchedule.InheritedDeadline(end, definition.Timing.StopBudget, deadline);
         _holder.LeaseEnd = leaseEnd;
         _claims.LeaseMoved(leaseEnd);
         Follow(definition);
@@ -120,13 +128,14 @@ internal sealed class FloatingAddresses : IDisposable
             _ = PeriodicAnnouncements.RunAsync(announceInterval, Leased, _announcer.AnnounceOnce, _ending.Token);
     }
 
-    public void LeaseMoved(TimeSpan? leaseEnd)
+    public void LeaseMoved(TimeSpan? leaseEnd, TimeSpan stopBudget)
     {
         _holder.LeaseEnd = leaseEnd;
         _claims.LeaseMoved(leaseEnd);
         lock (_lock)
         {
             _leaseEnd = leaseEnd;
+            _deadline = leaseEnd is { } end ? ReleaseSchedule.Deadline(end, stopBudget) : null;
             if (!IsGateOpenFor(leaseEnd))
                 Order();
         }
@@ -163,7 +172,6 @@ internal sealed class FloatingAddresses : IDisposable
         var mine = node is null ? [] : node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).ToHashSet();
         lock (_lock)
         {
-            _stopBudget = definition.Timing.StopBudget;
             _deadAfter = definition.Timing.DeadAfter;
             _holder.Probe.Follow(definition.Timing.KeepAliveInterval);
             _listed = new Rows(definition.Resources.OfType<IpAddressDefinition>().Where(ip => mine.Contains(ip.Id)));
@@ -232,19 +240,14 @@ internal sealed class FloatingAddresses : IDisposable
 
     /// <summary>Whether the gate's last order covers this end of the lease. The gate closes some time after the end of
     /// the lease for which it was set. Most renewals fall into that time, and need no call to the kernel.</summary>
-    private bool IsGateOpenFor(TimeSpan? leaseEnd) =>
-        leaseEnd is { } end
-        && _orderedFor is { } ordered
-        && end >= ordered
-        && end <= ReleaseSchedule.Deadline(ordered, _stopBudget);
+    private bool IsGateOpenFor(TimeSpan? leaseEnd) => leaseEnd >= _ordered.LeaseEnd && leaseEnd <= _ordered.Deadline;
 
     private void Order()
     {
         if (_isRemoved)
             return;
-        _orderedFor = _leaseEnd;
-        TimeSpan? until = _leaseEnd is { } end ? ReleaseSchedule.Deadline(end, _stopBudget) : null;
-        if (_gate.Order(new GateOrder(_gated, _open, until)) is not { } stalled)
+        _ordered = (_leaseEnd, _deadline);
+        if (_gate.Order(new GateOrder(_gated, _open, _deadline)) is not { } stalled)
             return;
         // The last renewal keeps the gate open for up to D, and it has to be closed for D after that.
         var isStuck = stalled >= 2 * _deadAfter && stalled >= GateStallMin;

@@ -27,6 +27,12 @@ public static class ReleaseSchedule
     public static TimeSpan Deadline(TimeSpan leaseEnd, TimeSpan stopBudget) =>
         leaseEnd + (stopBudget / DaemonShareParts);
 
+    /// <summary>K of a lease that an earlier daemon has obtained. That daemon may have had a shorter S, so its deadline
+    /// is never put off.</summary>
+    /// <param name="ordered">The newest deadline of that daemon; null: it had none.</param>
+    public static TimeSpan InheritedDeadline(TimeSpan leaseEnd, TimeSpan stopBudget, TimeSpan? ordered) =>
+        TimeOrder.Earliest(Deadline(leaseEnd, stopBudget), TimeOrder.Latest(leaseEnd, ordered ?? leaseEnd));
+
     /// <summary>The time after K at which a resource has to be gone, if it has to be gone
     /// <paramref name="sinceLeaseEnd"/> after E.</summary>
     public static TimeSpan AfterDeadline(TimeSpan sinceLeaseEnd, TimeSpan stopBudget) =>

@@ -37,13 +37,17 @@ internal static class TimingChanges
     }
 
     /// <summary>The timing in force: while a change takes effect, the shorter lease and the longer silence
-    /// (O11).</summary>
+    /// (O11). The release has to fit into the former silence too, which other voters may still use.</summary>
     public static TimingDefinition InForce(ClusterState state, TimingDefinition timing) =>
         state.FormerTiming is { } former
             ? timing with
             {
                 Lease = former.Lease < timing.Lease ? former.Lease : timing.Lease,
                 DeadAfter = former.DeadAfter > timing.DeadAfter ? former.DeadAfter : timing.DeadAfter,
+                StopBudget = TimeOrder.Earliest(
+                    timing.StopBudget,
+                    TimingRules.UsableOf(former.DeadAfter) - TimeOrder.Earliest(former.Lease, timing.Lease)
+                ),
             }
             : timing;
 }

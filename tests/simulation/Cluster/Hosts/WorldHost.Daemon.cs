@@ -86,6 +86,7 @@ internal sealed partial class WorldHost
             Promises = _promises,
             Adopted = _runTable,
             InheritedLeaseEnd = _leaseEnd,
+            InheritedDeadline = _world.Rules.InheritsDeadline ? Order.Deadline : TimeSpan.MaxValue,
             TroubleMemory = World.TroubleMemory,
             Links = Links,
             Unfit = Unfit,
