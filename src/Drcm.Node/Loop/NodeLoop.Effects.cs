@@ -1,5 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Native;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -19,6 +20,8 @@ namespace Drcm.Node.Loop;
 /// <content>Carries out the effects that the core requests.</content>
 internal sealed partial class NodeLoop : INodeEffects
 {
+    bool INodeEffects.ReleasesAtOnce => DaemonPriority.IsGranted && _parts.FloatingAddresses.Coverage.IsWhole();
+
     void INodeEffects.Send(NodeId to, Message message)
     {
         var frame = _parts.Keys.Codec.Encode(message);

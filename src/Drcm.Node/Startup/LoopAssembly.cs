@@ -14,6 +14,7 @@ using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Stored;
+using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Nodes;
 using Microsoft.Extensions.Logging;
 
@@ -94,6 +95,7 @@ internal sealed class LoopAssembly
             Identity = spool.Opened.Identity,
             Definition = identity.Definition,
             ConfigDigest = ConfigDigest.Of(identity.Definition),
+            SetsLease = LongerLease.IsRuledOutBy(OwnFile.Text(identity.ConfigFile)),
             Edited = spool.Edited,
             Promises = spool.Opened.Promises,
             Adopted = spool.Adopted,

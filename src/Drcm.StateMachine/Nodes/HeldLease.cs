@@ -21,6 +21,8 @@ internal sealed class HeldLease(
     private TimeSpan? _announcedEnd;
     private GuardOrder _order = GuardOrder.None;
     private bool _hasSlots;
+    private bool _mayBeLonger;
+    private (string Text, bool SetsLease) _file = ("", options.SetsLease);
 
     /// <summary>The later end of two leases: this run's own, and the one inherited from the previous incarnation.
     /// Resources that the previous incarnation left may be kept until then.</summary>
@@ -48,7 +50,34 @@ internal sealed class HeldLease(
     }
 
     /// <summary>The projection has changed.</summary>
-    public void Follow(ClusterState state) => _hasSlots = reconciler.Own(state).Length > 0;
+    public void Follow(ClusterState state)
+    {
+        var slots = reconciler.Own(state);
+        _hasSlots = slots.Length > 0;
+        var needsStopBudget = Array.Exists(slots, LongerLease.NeedsStopBudget);
+        if (state.ConfigurationFile is { Length: > 0 } text && text != _file.Text)
+            _file = (text, LongerLease.IsRuledOutBy(text));
+        // Before its own start, the log may not show all slots of this node (O9).
+        var isCurrent = view.Own?.Incarnation == options.Incarnation;
+        _mayBeLonger = isCurrent && !needsStopBudget && !_file.SetsLease && LongerLease.IsAllowed(state);
+        ChooseLength();
+    }
+
+    /// <summary>Takes the longer lease or the configured one. Call before anything may start.</summary>
+    public void ChooseLength()
+    {
+        var isLonger = _mayBeLonger && effects.ReleasesAtOnce;
+        view.ChooseLease(isLonger);
+        pair.FollowLease();
+        // What starts under the configured lease must not continue under a longer one of the previous incarnation.
+        if (
+            !isLonger
+            && _inheritedEnd is { } end
+            && options.InheritedDeadline < ReleaseSchedule.Deadline(end, view.Timing.StopBudget)
+            && pair.LeaseEnd is not null
+        )
+            EndInherited();
+    }
 
     public void Announce()
     {

@@ -11,6 +11,10 @@ namespace Drcm.StateMachine.Nodes;
 /// out on real sockets, files and processes, a simulator on simulated ones.</summary>
 public interface INodeEffects : IReconcilerEffects
 {
+    /// <summary>Whether the host is fit for a <see cref="LongerLease"/>: the kernel gate closes all its addresses, and
+    /// the daemon need not wait for a core. Read at each step.</summary>
+    bool ReleasesAtOnce => false;
+
     void Send(NodeId to, Message message);
 
     /// <summary>Answers the message that is being handled, at the address that it came from and signed with its key.

@@ -112,6 +112,7 @@ public partial class NodeCore
         )
         {
             Reported = CurrentReports.OfSlots(State, heard),
+            Lease = _lease.View.Timing.Lease,
             Fencing = _fencing.TriesAt(now),
             Behind =
                 State.Definition is not { } definition || State.Level >= _options.Level

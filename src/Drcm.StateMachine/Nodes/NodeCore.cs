@@ -159,6 +159,7 @@ public partial class NodeCore
     private void Settle(TimeSpan now)
     {
         _lastStep = now;
+        _held.ChooseLength();
         StepPair(now);
         // Publishes the lease first: the scripts that start an address check it.
         _held.Announce();
@@ -392,7 +393,7 @@ public partial class NodeCore
     /// the reconciler acts on that before any message that waited during the pause is read.</summary>
     private void ReleaseAfterPause(TimeSpan now)
     {
-        if (_lastStep is { } last && State.Definition is { } definition && now - last > definition.Timing.Lease)
+        if (_lastStep is { } last && State.Definition is not null && now - last > _lease.View.Timing.Lease)
         {
             _effects.Note(
                 $"paused for {(now - last).TotalSeconds:0.0} s, longer than the lease: "

@@ -15,6 +15,9 @@ public sealed record NodeCoreOptions : LeaseCoreOptions
     /// did.</summary>
     public EditedFile? Edited { get; init; }
 
+    /// <summary>The node's own cm.cfg has <c>lease_ms</c> or <c>stop_budget_ms</c>.</summary>
+    public bool SetsLease { get; init; }
+
     /// <summary>Resources that the previous incarnation of this boot left running.</summary>
     public required RunTable Adopted { get; init; }
 

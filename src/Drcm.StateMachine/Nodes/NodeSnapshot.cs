@@ -24,6 +24,9 @@ public sealed record NodeSnapshot(
     /// <inheritdoc cref="NodeCore.IsRemoved"/>
     public bool IsRemoved { get; init; }
 
+    /// <summary>L of this node, which may be longer than the configured one; null: not known.</summary>
+    public TimeSpan? Lease { get; init; }
+
     /// <inheritdoc cref="NodeCore.Links"/>
     public ImmutableArray<LinkFigures> Links { get; init; } = [];
 

@@ -296,7 +296,7 @@ internal static class ClusterBreaks
                 Story = "primary-without-quorum",
             },
             ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
-            ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(9),
+            ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(81),
             ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
             ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
             ["only-the-first-push-keeps"] = new(
@@ -310,7 +310,7 @@ internal static class ClusterBreaks
             },
             ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(2258),
             ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
-            ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(10),
+            ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(65),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)
             {
                 Story = "disk-of-the-secondary-fails",

@@ -45,6 +45,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         {
             Snapshots = story.Snapshots,
             LosesMajority = story.LosesMajority,
+            HasLongerLeases = story.Seed % 3 == 0,
         };
 
     public ClusterStory Story => story;

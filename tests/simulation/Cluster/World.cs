@@ -116,6 +116,9 @@ internal sealed class World
     /// <summary>Hosts will be lost for good, so it matters which entries each host has on its own disk.</summary>
     public bool LosesMajority { get; set; }
 
+    /// <summary>The hosts are fit for the longer lease most of the time.</summary>
+    public bool HasLongerLeases { get; init; }
+
     /// <summary>A daemon knows the wall clock from its start.</summary>
     public bool HasWallClocks { get; set; }
 

@@ -66,6 +66,7 @@ internal sealed class FloatingAddresses : IDisposable
     {
         (_self, _holder, _interfaces, _gate, _announcer, _claims) = (self, holder, interfaces, gate, announcer, claims);
         _monitor = monitor(Removed);
+        Coverage = new GateCoverage(gate);
         holder.IsGated = gate.Covers;
         holder.RoutesLost = RoutesLost;
         _monitor.Added = Added;
@@ -89,6 +90,8 @@ internal sealed class FloatingAddresses : IDisposable
 
     /// <summary>Receives whether the gate is stuck: it has not opened for D under a lease. On any thread.</summary>
     public Action<bool>? GateChanged { get; set; }
+
+    public GateCoverage Coverage { get; }
 
     /// <summary>Whether this node has an address to gate.</summary>
     public bool NeedsGate
@@ -196,6 +199,7 @@ internal sealed class FloatingAddresses : IDisposable
         _gated = [.. _listed.All.SelectMany(ip => PlacesOf(ip)).Union(_open)];
         if (!_gated.IsEmpty)
             _monitor.Start();
+        Coverage.Follow(_listed.Given.Concat(_held.Given), _gated);
         _claims.Hold(_open);
         Order();
     }
@@ -432,6 +436,9 @@ internal sealed class FloatingAddresses : IDisposable
             .ToLookup(one => IPAddress.Parse(one.Text), one => one.Row);
 
         public static Rows None { get; } = new([]);
+
+        /// <summary>The rows with those that are left out.</summary>
+        public IEnumerable<IpAddressDefinition> Given { get; } = rows;
 
         public IEnumerable<(IPAddress Address, IpAddressDefinition Row)> All =>
             _byAddress.SelectMany(rows => rows.Select(ip => (rows.Key, ip)));

@@ -299,7 +299,9 @@ internal sealed class NodeGauges : IDisposable
             "Shortest remaining time of the lease in the last 30 to 60 s. A witness has none.",
             f => OfLease(f, f.LeaseMargin)
         );
-        Gauge("drcm_lease_length", "s", "The length of a lease, L.", f => f.Definition.Timing.Lease.TotalSeconds);
+        Gauge("drcm_lease_length", "s", "The length of a lease, L.", f =>
+            (f.Seen.Lease ?? f.Definition.Timing.Lease).TotalSeconds
+        );
         Gauge("drcm_dead_after", "s", "The silence after which a node is declared dead, D.", f =>
             f.Definition.Timing.DeadAfter.TotalSeconds
         );

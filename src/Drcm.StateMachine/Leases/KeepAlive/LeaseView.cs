@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -20,12 +21,15 @@ internal sealed class LeaseView
     /// <summary>Largest cluster in which every node sends to every other one.</summary>
     public const int FullMeshNodesMax = 9;
 
+    /// <summary>The timing in force, without a <see cref="LongerLease"/>. Other nodes expect its pace.</summary>
+    private TimingDefinition _common;
+
     /// <summary>Peers and timing come from the node's own cm.cfg until the log has a definition.</summary>
     public LeaseView(LeaseCoreOptions node, TimeSpan now)
     {
         Node = node;
         Definition = node.Definition;
-        Timing = node.Definition.Timing;
+        Timing = _common = node.Definition.Timing;
         Promises = new StoredPromises(node.Promises);
         Histories = new Histories(Promises);
         BrokenLinks = new BrokenLinks(this);
@@ -138,7 +142,7 @@ internal sealed class LeaseView
         Timing.KeepAliveInterval
         * (
             State.Pair is null
-                ? Math.Clamp((int)(Timing.Lease / PacesInLease / Timing.KeepAliveInterval), 1, CalmIntervals)
+                ? Math.Clamp((int)(_common.Lease / PacesInLease / Timing.KeepAliveInterval), 1, CalmIntervals)
                 : 1
         );
 
@@ -178,9 +182,19 @@ internal sealed class LeaseView
             Definition = definition;
         FollowVoters();
         FollowTiming();
+        _common = Timing;
         if (!ReferenceEquals(state.Definition, old.Definition) || state.Nodes.Count != old.Nodes.Count)
             MeetPeers(now);
         VotingPeers = [.. Voters.Select(Peers.GetValueOrDefault)];
+    }
+
+    /// <summary>Begins or ends a <see cref="LongerLease"/>. Each change of the projection ends it too.</summary>
+    public void ChooseLease(bool isLonger)
+    {
+        if (!isLonger || State.TimingAt < Promises.Wanted.TimingAt)
+            Timing = _common;
+        else if (ReferenceEquals(Timing, _common))
+            Timing = LongerLease.Of(_common);
     }
 
     private void FollowVoters()

@@ -134,6 +134,13 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
             _isColdStart = false;
     }
 
+    /// <summary>The length of the lease may have changed.</summary>
+    public void FollowLease()
+    {
+        if (Peer is not null)
+            solo.Follow(lease.View.Timing);
+    }
+
     public void Tick(TimeSpan now)
     {
         solo.Tick(now);

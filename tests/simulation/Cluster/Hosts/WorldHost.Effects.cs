@@ -13,6 +13,9 @@ namespace Drcm.Simulation.Cluster.Hosts;
 /// <content>Effects that the core requests.</content>
 internal sealed partial class WorldHost
 {
+    /// <summary>False in every twelfth second, so that the length of the lease changes during faults.</summary>
+    bool INodeEffects.ReleasesAtOnce => _world.HasLongerLeases && _world.Rules.HasGate && _world.Now.Seconds % 12 != 11;
+
     void INodeEffects.Send(NodeId to, Message message)
     {
         if (message is KeepAliveMessage { Report.Slots: var slots })
