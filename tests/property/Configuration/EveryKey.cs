@@ -137,7 +137,7 @@ internal static class EveryKey
             service:site, foreign=stop
             postgres:orders, sync=always, replication_tls=verify-ca, replication_ca={program}
             application:worker, status_program={program} status, restart=always
-            ip:web, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
+            ip:web, arp_probe=no, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
             [CM_CHECKS]
             answers, {program}, check_interval=60
             [CM_REPLICATION]

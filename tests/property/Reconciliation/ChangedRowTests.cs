@@ -73,6 +73,7 @@ public sealed class ChangedRowTests
             "192.0.2.8",
             Counts.AsAnotherResource
         ),
+        (typeof(IpAddressDefinition), nameof(IpAddressDefinition.SkipsArpProbe), false, true, Counts.AtOnce),
         (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Netmask), "24", "25", Counts.AsAnotherResource),
         (
             typeof(IpAddressDefinition),

@@ -109,7 +109,9 @@ internal static class AnnouncementFrames
             || frame[EthernetBytes + IpV6Bytes] != NeighborAdvertisement
         )
             return null;
-        mac = frame.Slice(MacBytes, MacBytes);
+        // A switch that answers for a host names it in the option "target link-layer address".
+        var options = frame[(TargetAt + 16)..];
+        mac = options is [2, 1, _, _, _, _, _, _, ..] ? options.Slice(2, MacBytes) : frame.Slice(MacBytes, MacBytes);
         return new IPAddress(frame.Slice(TargetAt, 16));
     }
 

@@ -282,6 +282,7 @@ internal sealed class AddressHolder
         var isAsked =
             place is { } there
             && link is { IsLoopback: false }
+            && !ip.SkipsArpProbe
             && !turn.Of(ip).Any(a => a.Link == there.Link && a.Address.Equals(there.Address));
         var answer = isAsked ? AnswerAsync(link!, place!.Value, cancellationToken) : Task.FromResult<byte[]?>(null);
         return () => (place, answer, problem);

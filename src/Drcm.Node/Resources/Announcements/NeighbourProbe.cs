@@ -11,8 +11,6 @@ namespace Drcm.Node.Resources.Announcements;
 /// addresses at the same time. Thread-safe.</summary>
 internal sealed class NeighbourProbe
 {
-    internal const int Rounds = 3;
-
     /// <summary>A living host on the same segment answers within 1 or 2 ms. <see cref="ClaimMonitor"/> notices later
     /// answers.</summary>
     private const double IntervalLeastMs = 4,
@@ -28,7 +26,7 @@ internal sealed class NeighbourProbe
 
     /// <summary>Questions that the thread of an interface has not read yet. An interface without a thread has no
     /// entry.</summary>
-    private readonly Dictionary<(string Device, PacketProtocol Protocol), List<Question>> _new = [];
+    private readonly Dictionary<(string Device, PacketProtocol Protocol), List<AddressQuestion>> _new = [];
 
     /// <summary>A cluster that sends its keep-alives faster has a fast network, and waits less for answers.</summary>
     public void Follow(TimeSpan keepAliveInterval) =>
@@ -44,7 +42,7 @@ internal sealed class NeighbourProbe
             device,
             address.AddressFamily == AddressFamily.InterNetworkV6 ? PacketProtocol.IpV6 : PacketProtocol.Arp
         );
-        var question = new Question(address, Interval, cancellationToken);
+        var question = new AddressQuestion(address, Interval, cancellationToken);
         lock (_lock)
         {
             if (_new.TryGetValue(place, out var waiting))
@@ -81,7 +79,7 @@ internal sealed class NeighbourProbe
 
     private void Run((string Device, PacketProtocol Protocol) place)
     {
-        var open = new Dictionary<IPAddress, List<Question>>();
+        var open = new Dictionary<IPAddress, List<AddressQuestion>>();
         try
         {
             using var socket = PacketSocket.Open(place.Device, place.Protocol);
@@ -102,7 +100,7 @@ internal sealed class NeighbourProbe
     }
 
     /// <returns>False: no question is open, and the thread ends.</returns>
-    private bool TakeNew((string, PacketProtocol) place, Dictionary<IPAddress, List<Question>> open)
+    private bool TakeNew((string, PacketProtocol) place, Dictionary<IPAddress, List<AddressQuestion>> open)
     {
         lock (_lock)
         {
@@ -117,7 +115,7 @@ internal sealed class NeighbourProbe
         }
     }
 
-    private void Ask(PacketSocket socket, Dictionary<IPAddress, List<Question>> open)
+    private void Ask(PacketSocket socket, Dictionary<IPAddress, List<AddressQuestion>> open)
     {
         var now = MonotonicClock.Now;
         // Reads answers that arrived while the thread had to wait for a processor, before the last round counts as
@@ -131,15 +129,20 @@ internal sealed class NeighbourProbe
                 open.Remove(address);
             foreach (var question in questions)
             {
-                if (question.Send(socket, now) is var due && due < next)
-                    next = due;
+                if (now >= question.Due)
+                {
+                    foreach (var frame in question.NextRound(socket.Mac, MonotonicClock.Now))
+                        socket.Send(frame);
+                }
+                if (question.Due < next)
+                    next = question.Due;
             }
         }
         Hear(socket, open, next);
     }
 
     /// <summary>Reads answers until the next question is due, but at most for <see cref="PollInterval"/>.</summary>
-    private static void Hear(PacketSocket socket, Dictionary<IPAddress, List<Question>> open, TimeSpan until)
+    private static void Hear(PacketSocket socket, Dictionary<IPAddress, List<AddressQuestion>> open, TimeSpan until)
     {
         Span<byte> frame = stackalloc byte[PacketSocket.FrameBytesMax];
         var rest = TimeSpan.FromTicks(Math.Clamp((until - MonotonicClock.Now).Ticks, 0, PollInterval.Ticks));
@@ -152,42 +155,7 @@ internal sealed class NeighbourProbe
             )
                 continue;
             foreach (var question in questions)
-                question.Answer.TrySetResult(mac.ToArray());
-            open.Remove(address);
-        }
-    }
-
-    private sealed class Question(IPAddress address, TimeSpan interval, CancellationToken cancellationToken)
-    {
-        private byte[]? _frame;
-        private int _sent;
-        private TimeSpan _due;
-
-        public IPAddress Address => address;
-
-        public TaskCompletionSource<byte[]?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        /// <summary>No host answered in time, or the caller cancelled the question.</summary>
-        public bool IsOver(TimeSpan now)
-        {
-            if (cancellationToken.IsCancellationRequested)
-                Answer.TrySetCanceled(cancellationToken);
-            else if (_sent >= Rounds && now >= _due)
-                Answer.TrySetResult(null);
-            return Answer.Task.IsCompleted;
-        }
-
-        /// <summary>Sends the question if it is due.</summary>
-        /// <param name="now">The same time as for <see cref="IsOver"/>. With a later time, a question could be sent
-        /// once more after its last round.</param>
-        /// <returns>Time of its next round.</returns>
-        public TimeSpan Send(PacketSocket socket, TimeSpan now)
-        {
-            if (now < _due)
-                return _due;
-            socket.Send(_frame ??= AnnouncementFrames.Question(address, socket.Mac));
-            _sent++;
-            return _due = MonotonicClock.Now + interval;
+                question.Hear(mac, MonotonicClock.Now);
         }
     }
 }

@@ -97,6 +97,19 @@ internal static class OptionKeys
             hasKey: HasCatchUp
         ),
         Key(
+            "arp_probe",
+            KeyTypes.YesNo,
+            true,
+            r => r is not IpAddressDefinition { SkipsArpProbe: true },
+            (r, value) => r is IpAddressDefinition ip ? ip with { SkipsArpProbe = !value } : r,
+            "Before drcmd adds an IPv4 or IPv6 address, it asks whether another host has it. Write no if the network "
+                + "answers in the name of the former owner, so that the address cannot move.",
+            "ip:web, arp_probe=no",
+            level: FeatureLevel.Fifth,
+            leftOut: "yes",
+            hasKey: HasArpProbe
+        ),
+        Key(
             "with",
             KeyTypes.Text,
             new(_ => "", "the file systems that the resource appears to use; drcm config check lists them"),
@@ -274,6 +287,15 @@ internal static class OptionKeys
             options,
             "catch_up",
             $"catch_up is for crontabs, and {resource.Id} is none",
+            "remove it; it has no effect"
+        );
+
+    private static bool HasArpProbe(KeyValues options, ResourceDefinition resource) =>
+        resource is IpAddressDefinition
+        || WithoutEffect(
+            options,
+            "arp_probe",
+            $"arp_probe is for addresses, and {resource.Id} is none",
             "remove it; it has no effect"
         );
 

@@ -70,6 +70,9 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>Dotted mask or prefix length, as written.</summary>
     public required string Netmask { get; init; }
 
+    /// <summary><c>arp_probe=no</c>: a start does not ask whether another host has the address.</summary>
+    public bool SkipsArpProbe { get; init; }
+
     /// <summary>Interface, alias (<c>eth0:1</c>) or list <c>'a|b'</c>, as written.</summary>
     public required string Interface { get; init; }
 
