@@ -163,6 +163,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// it.</summary>
     public bool NeedsProbe { get; set; }
 
+    /// <summary>The stop that <c>stop_at_boot</c> asks for has not begun yet.</summary>
+    public bool NeedsBootStop { get; set; }
+
     /// <summary>A probe has found the resource. It is not decided yet whether drcm started it.</summary>
     public bool IsFound { get; set; }
 

@@ -42,6 +42,7 @@ public partial class Reconciler
         }
         if (!isBarred)
             TakeForeign(resource);
+        TakeFromEarlierBoot(resource, input);
         switch (resource.Phase)
         {
             case LocalPhase.Absent:

@@ -51,6 +51,7 @@ public partial class Reconciler
                 Started: null,
                 StopFailures: 0,
                 NeedsProbe: false,
+                NeedsBootStop: false,
                 IsFound: false,
                 IsLookedFor: false,
                 IsForeign: false,

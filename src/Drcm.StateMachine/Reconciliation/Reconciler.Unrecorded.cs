@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>Exclusive resources that a new daemon finds on its host without a record of their start.</content>
+/// <content>Resources that a new daemon may have on its host without a record of their start.</content>
 public partial class Reconciler
 {
     /// <summary>How long a new daemon waits for the configuration in force before it goes by its own cm.cfg. A daemon
@@ -9,6 +9,10 @@ public partial class Reconciler
 
     /// <summary>Time between two looks at a file system that was found mounted, while the log is not read.</summary>
     private static readonly TimeSpan FoundLookInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>This is a daemon, not a forecast, and it has adopted nothing. The boot id would not do, because the
+    /// first daemon of a boot may end before it reaches the cluster.</summary>
+    private readonly bool _mayHaveBooted;
 
     private TimeSpan? _goesByOwnFileAt;
     private bool _hasComeUp;
@@ -38,9 +42,24 @@ public partial class Reconciler
                 continue;
             var local = _resources[row.Id];
             local.ProbeOnce();
-            if (local.NeedsProbe)
+            if (_hasComeUp && _mayHaveBooted && row is ApplicationDefinition { StopsAtBoot: true })
+                local.NeedsBootStop = IsListedFor(definition, row.Id);
+            if (local.NeedsProbe || local.NeedsBootStop)
                 Wake(local);
         }
+    }
+
+    /// <summary>Treats an application with <c>stop_at_boot</c> like an interrupted start, so that it is stopped, also
+    /// before a start on this node. This waits for a lease, without which the guard would have to release it.</summary>
+    private void TakeFromEarlierBoot(LocalResource resource, ReconcilerInput input)
+    {
+        if (!resource.NeedsBootStop || !MayAcquire(resource.Row, input))
+            return;
+        resource.NeedsBootStop = false;
+        if (resource.Phase != LocalPhase.Absent || resource.ConfiguredAt != _configuredAt)
+            return;
+        resource.Phase = LocalPhase.Starting;
+        resource.BeHere(resource.Row);
     }
 
     private bool IsListedFor(ClusterDefinition definition, ResourceId id) =>

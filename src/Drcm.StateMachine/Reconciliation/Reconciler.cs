@@ -71,6 +71,7 @@ public partial class Reconciler
         _ownSlots = new OwnSlots(self);
         _incarnation = incarnation;
         _saved = adopted;
+        _mayHaveBooted = own is not null && adopted.Entries.IsEmpty;
         _adopted = adopted.Entries.ToDictionary(e => e.Slot.Resource);
     }
 

@@ -136,7 +136,7 @@ internal static class EveryKey
             cron:jobs, catch_up=once
             service:site, foreign=stop
             postgres:orders, sync=always, replication_tls=verify-ca, replication_ca={program}
-            application:worker, status_program={program} status, restart=always
+            application:worker, status_program={program} status, restart=always, stop_at_boot=yes
             ip:web, arp_probe=no, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
             [CM_CHECKS]
             answers, {program}, check_interval=60

@@ -122,6 +122,7 @@ public sealed class ChangedRowTests
             Counts.AsAnotherResource
         ),
         (typeof(ServiceDefinition), nameof(ServiceDefinition.Script), "/a.sh", "/b.sh", Counts.FromTheNextStartOn),
+        (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StopsAtBoot), false, true, Counts.AtOnce),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StatusProgram), "", "ask", Counts.AtOnce),
         (
             typeof(ApplicationDefinition),

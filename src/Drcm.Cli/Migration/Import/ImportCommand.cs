@@ -106,7 +106,11 @@ internal static class ImportCommand
                 try
                 {
                     return (
-                        KeepalivedImport.Of([.. read.Select(f => (f.Node, Read(f.File)))], Read(hosts)),
+                        KeepalivedImport.Of(
+                            [.. read.Select(f => (f.Node, Read(f.File)))],
+                            Read(hosts),
+                            new LinuxHost().Read
+                        ),
                         "keepalived.conf"
                     );
                 }

@@ -35,17 +35,28 @@ internal sealed class KeepalivedImport
 
     private KeepalivedImport(
         ImmutableArray<(string Node, ImmutableArray<KeepalivedEntry> Entries)> files,
-        IReadOnlyDictionary<string, string> hosts
-    ) => (_files, _hosts, _tracks) = (files, hosts, new KeepalivedTracks(_cluster, [.. files.Select(f => f.Entries)]));
+        IReadOnlyDictionary<string, string> hosts,
+        Func<string, string?> read
+    )
+    {
+        (_files, _hosts) = (files, hosts);
+        _tracks = new KeepalivedTracks(_cluster, [.. files.Select(f => f.Entries)], read);
+    }
 
     /// <param name="files">Text of the keepalived.conf of each node.</param>
     /// <param name="hosts">Text of a hosts file.</param>
+    /// <param name="read">Returns the text of a script, or null.</param>
     /// <exception cref="FormatException">A file cannot be read. The message contains the line.</exception>
-    public static ImportedCluster Of(ImmutableArray<(string Node, string Text)> files, string hosts = "")
+    public static ImportedCluster Of(
+        ImmutableArray<(string Node, string Text)> files,
+        string hosts = "",
+        Func<string, string?>? read = null
+    )
     {
         var import = new KeepalivedImport(
             [.. files.Select(f => (f.Node, KeepalivedFile.Read(KeepalivedVariables.Apply(f.Text, f.Node))))],
-            HostsFile.Read(hosts)
+            HostsFile.Read(hosts),
+            read ?? (_ => null)
         );
         import.Nodes();
         import.Instances();

@@ -22,6 +22,10 @@ internal sealed class KeepalivedNotify(ImportedCluster cluster, KeepalivedUser u
         var name = cluster.FreeName(ResourceKind.Application, $"{owner.Value}_notify");
         cluster.Resources.Add(
             new ImportedResource(ResourceKind.Application, name, [account, Joined(start), Joined(stop)], home, backups)
+            {
+                // keepalived enters the state BACKUP when it starts.
+                Options = always is not null || down?.Name == "notify_backup" ? ["stop_at_boot=yes"] : [],
+            }
         );
         cluster.Carry($"the notify scripts of {owner.Value} as application:{name}");
         foreach (var entry in entries)
@@ -42,7 +46,12 @@ internal sealed class KeepalivedNotify(ImportedCluster cluster, KeepalivedUser u
             entry.Use();
     }
 
-    /// <summary>keepalived runs all of these commands, even if one fails.</summary>
+    /// <summary>keepalived runs all of these commands, and ignores their exit codes.</summary>
     private static string Joined(string?[] commands) =>
-        string.Join("; ", commands.Where(c => c is not null)) is { Length: > 0 } text ? text : "true";
+        string.Join("; ", commands.Select(c => c?.TrimEnd(' ', ';')).Where(c => c is { Length: > 0 })) switch
+        {
+            "" => "true",
+            [.., '&'] and var inBackground => inBackground,
+            var text => $"{text} || true",
+        };
 }

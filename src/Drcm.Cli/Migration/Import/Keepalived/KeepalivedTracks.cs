@@ -4,7 +4,12 @@ namespace Drcm.Cli.Migration.Import.Keepalived;
 
 /// <summary>Converts what keepalived tracks to checks.</summary>
 /// <param name="files">The files of all nodes. Any of them may define what is tracked.</param>
-internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<ImmutableArray<KeepalivedEntry>> files)
+/// <param name="read">Returns the text of a script, or null.</param>
+internal sealed class KeepalivedTracks(
+    ImportedCluster cluster,
+    ImmutableArray<ImmutableArray<KeepalivedEntry>> files,
+    Func<string, string?> read
+)
 {
     private const int WeightMax = 100;
 
@@ -138,6 +143,11 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
                     + "into [CM_CHECKS] (docs/checks.md)"
             );
             return null;
+        }
+        foreach (var script in tracked.Definitions.Select(d => d.Entry.Find("script")).OfType<KeepalivedEntry>())
+        {
+            foreach (var warning in KeepalivedStop.Warnings(string.Join(' ', script.Words.Skip(1)), read))
+                cluster.Leave($"{what}: {warning}");
         }
         string[] ways = [.. checks.OfType<ImportedCheck>().Select(c => c.Target).Distinct()];
         if (ways.Length > 1)

@@ -172,6 +172,19 @@ internal static class OptionKeys
             hasKey: HasStatusProgram
         ),
         Key(
+            "stop_at_boot",
+            KeyTypes.YesNo,
+            false,
+            r => r is ApplicationDefinition { StopsAtBoot: true },
+            (r, value) => r is ApplicationDefinition application ? application with { StopsAtBoot = value } : r,
+            "The stop_program of an application also runs when one of its nodes joins the cluster with nothing "
+                + "running, as after a boot.",
+            "application:ldm, stop_at_boot=yes",
+            level: FeatureLevel.Fifth,
+            leftOut: "no",
+            hasKey: HasStopAtBoot
+        ),
+        Key(
             "restart",
             RestartWords,
             RestartPolicy.No,
@@ -296,6 +309,15 @@ internal static class OptionKeys
             options,
             "arp_probe",
             $"arp_probe is for addresses, and {resource.Id} is none",
+            "remove it; it has no effect"
+        );
+
+    private static bool HasStopAtBoot(KeyValues options, ResourceDefinition resource) =>
+        resource is ApplicationDefinition
+        || WithoutEffect(
+            options,
+            "stop_at_boot",
+            $"stop_at_boot is for applications, and {resource.Id} is none",
             "remove it; it has no effect"
         );
 

@@ -64,6 +64,10 @@ public sealed record ApplicationDefinition : ResourceDefinition
     /// <summary>Without an <see cref="EnsureScript"/>: what happens when the application ends.</summary>
     public RestartPolicy Restart { get; init; }
 
+    /// <summary><c>stop_at_boot</c>: the effect of the start program outlasts a boot, so the stop program runs after
+    /// each one.</summary>
+    public bool StopsAtBoot { get; init; }
+
     public override string StopCommand => $"as {User}, {Secrets.Shown(StopProgram)}";
 
     /// <summary>Only the nickname identifies an application.</summary>
