@@ -7,7 +7,7 @@ namespace Drcm.Bench;
 /// two, it counts the nodes that the load alone has killed.</summary>
 internal static class BusyBench
 {
-    private const int Load = 20;
+    public const int Load = 20;
 
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(2);
 
@@ -18,11 +18,19 @@ internal static class BusyBench
     {
         await TakeoverBench.RunAsync(Fastest, runs, Victim.Follower);
         Console.WriteLine($"\nwith {Load} busy processes");
-        Process[] busy = [.. Enumerable.Range(0, Load).Select(_ => Process.Start("sha256sum", "/dev/zero"))];
-        try
+        await UnderLoadAsync(async () =>
         {
             await RestAsync();
             await TakeoverBench.RunAsync(Fastest, runs, Victim.Follower);
+        });
+    }
+
+    internal static async Task UnderLoadAsync(Func<Task> work)
+    {
+        Process[] busy = [.. Enumerable.Range(0, Load).Select(_ => Process.Start("sha256sum", "/dev/zero"))];
+        try
+        {
+            await work();
         }
         finally
         {

@@ -71,7 +71,7 @@ internal static class Keepalived
         );
     }
 
-    private static async Task BeHomeAsync(TestNetwork network, IPAddress[] addresses)
+    public static async Task BeHomeAsync(TestNetwork network, IPAddress[] addresses)
     {
         using var observer = new AddressObserver(network, addresses[^1]);
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));

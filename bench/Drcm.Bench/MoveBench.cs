@@ -58,7 +58,7 @@ internal static class MoveBench
     private static HostDaemon Other(ClusterOfHosts cluster, HostDaemon owner) => cluster.Daemons.First(d => d != owner);
 
     /// <param name="to">The new owner; null for the node on which the rules place the resource.</param>
-    private static async Task AskAsync(HostDaemon owner, string? to)
+    internal static async Task AskAsync(HostDaemon owner, string? to)
     {
         var slot = $"ip:front{owner.Host.Number}@{owner.Name}";
         var answer = await owner.Control.CommandAsync(new ResourceMoveRequest(slot, to), CancellationToken.None);

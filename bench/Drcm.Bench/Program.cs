@@ -1,4 +1,5 @@
 using Drcm.Bench;
+using Drcm.Bench.Clients;
 using Drcm.Bench.Log;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.TestHosts;
@@ -21,6 +22,10 @@ const string usage = """
                                                           does not answer
            Drcm.Bench shutdown [--fast] [--runs N]        the same when its owner's daemon is ended in order, and
                                                           started again
+           Drcm.Bench clients [ROW…] [--runs N] [--busy-seconds N]
+                                                   failovers as clients feel them, beside keepalived. Rows: cut, move,
+                                                   connections, pause, postgres, pair, nginx, busy (default: all, with
+                                                   5 runs and 3600 s; a short pass: --runs 1 --busy-seconds 20)
            Drcm.Bench idle [--seconds N]           processor time and memory of daemons that have nothing to do (default
                                                    30 s)
            Drcm.Bench scale [--slow] [--nodes N]   first start, rest, a change, a new leader and the loss of a third,
@@ -66,10 +71,16 @@ if (args is [FunctionTrace.Verb, var traced, var program])
     return 0;
 }
 
+if (args is [WaitingClients.ServerVerb])
+    return WaitingClients.Serve();
+
 if (args is ["compare", var old, var changed, _, ..])
     return await Comparison.RunAsync([old, changed], args[3..]);
 
 await using var ownRun = await TestRun.BeginAsync(CancellationToken.None, isMeasured: true);
+if (args is ["clients", .. var choices])
+    return ClientsBench.Parse(choices) is { } clients ? await clients.RunAsync() : Usage();
+
 if (args is ["takeover", "--addresses", var many, ..])
 {
     var runs =

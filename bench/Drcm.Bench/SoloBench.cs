@@ -30,12 +30,7 @@ internal static class SoloBench
         for (var run = 1; run <= runs; run++)
         {
             await TakeoverBench.BeHealthyAsync(cluster);
-            await cluster.UntilAllAsync(
-                "either may go on alone",
-                s => s.Cluster.Pair is { MayGoAlone: true, IsAlone: false },
-                none
-            );
-            await Task.Delay(ProofSilences * timing.DeadAfter);
+            await UntilEitherMayGoAloneAsync(cluster);
             var victim = cluster.Daemons[run % 2];
             using var asker = cluster.Network.Client.Ask(ClusterConfiguration.AddressOf(victim.Host.Number));
             await cluster.WithinTimeoutAsync(
@@ -66,7 +61,17 @@ internal static class SoloBench
         );
     }
 
-    private static string Text(ClusterTiming timing) =>
+    internal static async Task UntilEitherMayGoAloneAsync(ClusterOfHosts cluster)
+    {
+        await cluster.UntilAllAsync(
+            "either may go on alone",
+            s => s.Cluster.Pair is { MayGoAlone: true, IsAlone: false },
+            CancellationToken.None
+        );
+        await Task.Delay(ProofSilences * cluster.Timing.DeadAfter);
+    }
+
+    internal static string Text(ClusterTiming timing) =>
         $"""
             [CM_SERVER]
             http_port = 0

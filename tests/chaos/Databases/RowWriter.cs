@@ -26,6 +26,7 @@ internal sealed class RowWriter : IAsyncDisposable
     private readonly IPAddress _address;
     private readonly int _first;
     private readonly int _step;
+    private readonly TimeSpan? _timeout;
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentQueue<WrittenRow> _written = new();
     private readonly Task _writing;
@@ -33,9 +34,10 @@ internal sealed class RowWriter : IAsyncDisposable
 
     /// <param name="first">Its first number.</param>
     /// <param name="step">From one number to the next; several clients share a table.</param>
-    public RowWriter(TestNetwork network, IPAddress address, int first = 1, int step = 1)
+    /// <param name="timeout">Limit for a connection and for an answer; null: the short ones of the tests.</param>
+    public RowWriter(TestNetwork network, IPAddress address, int first = 1, int step = 1, TimeSpan? timeout = null)
     {
-        (_first, _step) = (first, step);
+        (_first, _step, _timeout) = (first, step, timeout);
         _network = network;
         _address = address;
         _writing = Task.Run(WriteAsync);
@@ -80,7 +82,7 @@ internal sealed class RowWriter : IAsyncDisposable
         for (var number = _first; !_end.IsCancellationRequested; number += _step)
         {
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-            timeout.CancelAfter(connection is null ? ConnectTimeout : AnswerTimeout);
+            timeout.CancelAfter(_timeout ?? (connection is null ? ConnectTimeout : AnswerTimeout));
             try
             {
                 connection ??= await ConnectAsync(timeout.Token);
