@@ -41,6 +41,9 @@ internal static class DatabaseFields
                 ? f.Parts(d?.Restores, DatabaseState.PromotionsMax, Left)
                 : [],
             HungFor = f.HasMore(d?.HungFor > TimeSpan.Zero) ? f.Span(d?.HungFor) : default,
+            EarlySuccessors = f.HasValue(d?.EarlySuccessors.IsNobody == false)
+                ? f.Part(d?.EarlySuccessors, List)
+                : SyncList.Nobody,
         };
 
     public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) =>

@@ -51,7 +51,7 @@ internal static class DatabaseCommand
 
     private static int Check(ulong first, ulong last, DatabaseRules rules)
     {
-        var (rows, promotions) = (0L, 0L);
+        var (rows, promotions, early) = (0L, 0L, 0L);
         for (var seed = first; seed <= last; seed++)
         {
             var (run, pair) = (new DatabaseRun(seed, rules), new PairedRun(seed, rules));
@@ -61,9 +61,11 @@ internal static class DatabaseCommand
                 return Tell(seed, lossOfPair, pair.Story);
             rows += run.World.Acknowledged.Length + pair.Rows;
             promotions += run.World.Promotions + pair.Promotions;
+            early += run.World.Leader.EarlyTakeovers;
         }
         Console.WriteLine(
-            $"databases: seeds {first} to {last}: {rows} rows acknowledged, {promotions} promotions, no row lost"
+            $"databases: seeds {first} to {last}: {rows} rows acknowledged, {promotions} promotions "
+                + $"({early} by early successors), no row lost"
         );
         return 0;
     }

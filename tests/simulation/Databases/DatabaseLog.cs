@@ -14,8 +14,8 @@ internal sealed class DatabaseLog
     private readonly DatabaseRules _rules;
     private readonly List<ClusterState> _states;
 
-    public DatabaseLog(DatabaseRules rules)
-        : this(rules, [ClusterState.Empty with { Level = FeatureLevel.Newest }]) { }
+    public DatabaseLog(DatabaseRules rules, int level = FeatureLevel.Newest)
+        : this(rules, [ClusterState.Empty with { Level = level }]) { }
 
     private DatabaseLog(DatabaseRules rules, List<ClusterState> states) => (_rules, _states) = (rules, states);
 
@@ -61,6 +61,11 @@ internal sealed class DatabaseLog
     {
         if (happened is DatabaseRestored && !_rules.Restore)
             return state with { Databases = state.Databases.SetItem(Name, state.Databases[Name] with { Loss = null }) };
+        if (happened is DatabaseListChanged && !_rules.Early)
+        {
+            var unchanged = state.Databases[Name] with { EarlySuccessors = former.EarlySuccessors };
+            return state with { Databases = state.Databases.SetItem(Name, unchanged) };
+        }
         var kept = happened switch
         {
             DatabaseListChanged when !_rules.Cover => former.Successors,

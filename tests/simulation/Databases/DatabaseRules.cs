@@ -57,6 +57,19 @@ internal sealed record DatabaseRules
     /// <summary>Rule 6: the entry that promotes a node empties S.</summary>
     public bool Empty { get; init; } = true;
 
+    /// <summary>Rule 6: a replica runs with the closed list, so the first commits of a new primary wait too.</summary>
+    public bool Closed { get; init; } = true;
+
+    /// <summary>Rule 6: each change of the list also changes the early successors.</summary>
+    public bool Early { get; init; } = true;
+
+    /// <summary>Rule 6: they count only if one of them has the new timeline. Off: also if all had as much WAL as the
+    /// new primary.</summary>
+    public bool Past { get; init; } = true;
+
+    /// <summary>Rule 6: … Off: also if each could have been promoted itself, and timelines are unique.</summary>
+    public bool Shown { get; init; } = true;
+
     /// <summary>Rule 7: S and the list name copies of the data, not nodes.</summary>
     public bool Copies { get; init; } = true;
 

@@ -14,6 +14,10 @@ internal sealed class DatabaseRun
     /// without switching a host off.</summary>
     public const ulong FirstWithMishaps = 100_001;
 
+    /// <summary>From this seed on, the log has the early successors of feature level 5. Two in five have mishaps.
+    /// </summary>
+    public const ulong FirstWithEarlySuccessors = 200_001;
+
     private const int Steps = 6000;
     private const int StepsPerWeather = 150;
 
@@ -32,7 +36,9 @@ internal sealed class DatabaseRun
     public DatabaseRun(ulong seed, DatabaseRules rules)
     {
         _random = new SplitMix64(seed);
-        World = new DatabaseWorld(_random, rules, hasMishaps: seed >= FirstWithMishaps);
+        var hasEarlySuccessors = seed >= FirstWithEarlySuccessors;
+        var hasMishaps = hasEarlySuccessors ? seed % 5 < 2 : seed >= FirstWithMishaps;
+        World = new DatabaseWorld(_random, rules, hasMishaps, hasEarlySuccessors);
         var hasBackups = _random.Chance(0.3);
         var steps = new List<(Action, double)>
         {

@@ -20,9 +20,12 @@ internal sealed class DatabaseWorld
     /// <summary>The newest accepted loss that clients have seen.</summary>
     private LogIndex _loss;
 
-    public DatabaseWorld(SplitMix64 random, DatabaseRules rules, bool hasMishaps)
+    public DatabaseWorld(SplitMix64 random, DatabaseRules rules, bool hasMishaps, bool hasEarlySuccessors)
     {
-        (Random, Rules, Log, HasMishaps) = (random, rules, new DatabaseLog(rules), hasMishaps);
+        (Random, Rules, HasMishaps) = (random, rules, hasMishaps);
+        Log = new DatabaseLog(rules, hasEarlySuccessors ? FeatureLevel.Newest : FeatureLevel.Fourth);
+        StartsClosed = hasEarlySuccessors && rules.Closed;
+        Timelines = new Timelines { AreUnique = !rules.Shown };
         SetBacks = new SetBackJudge(this);
         Copies = [.. Enumerable.Range(0, random.Between(2, 5)).Select(i => new SimulatedCopy(this, i))];
         var needed = Copies.Length > 2 && random.Chance(0.5) ? 2 : 1;
@@ -56,7 +59,10 @@ internal sealed class DatabaseWorld
 
     public SetBackJudge SetBacks { get; }
 
-    public Timelines Timelines { get; } = new();
+    public Timelines Timelines { get; }
+
+    /// <summary>The first list of a primary is in force at once. Only early successors rely on that.</summary>
+    public bool StartsClosed { get; }
 
     public ImmutableArray<SimulatedCopy> Copies { get; }
 
@@ -78,7 +84,7 @@ internal sealed class DatabaseWorld
     public void CheckNextTimeline(string wal)
     {
         var timeline = Timelines.Of(wal) + 1;
-        if (Timelines.Numbers.Skip(_givenUp).Contains(timeline))
+        if (!Timelines.AreUnique && Timelines.Numbers.Skip(_givenUp).Contains(timeline))
             Fail($"timeline {timeline} begins twice");
     }
 

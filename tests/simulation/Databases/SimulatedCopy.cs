@@ -340,6 +340,8 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         Show();
         world.CheckNextTimeline(Wal);
         Server.BecomePrimary(list);
+        if (world.StartsClosed)
+            Server.Use(list);
         _known = Wal.Length;
         _served = _used;
     }

@@ -25,6 +25,9 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     /// <summary>The entry from which on <see cref="Needed"/> and <see cref="IsAlways"/> count.</summary>
     public int ConfiguredAt { get; private set; }
 
+    /// <summary>The number of promotions that only early successors have allowed.</summary>
+    public int EarlyTakeovers { get; private set; }
+
     /// <summary>An operator applies other values of <c>sync</c> and <c>sync_copies</c>.</summary>
     public void Configure()
     {
@@ -177,12 +180,30 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         if (decided.Event is DatabasePromoted e)
         {
             decided = decided with { Event = Promotion(e, database, view) };
-            var isNeeded = e.Copy == database.Last.Copy || database.Successors.Copies.Contains(e.Copy);
+            var successors = database.Successors.Copies.Union(database.EarlySuccessors.Copies);
+            var isNeeded = e.Copy == database.Last.Copy || successors.Contains(e.Copy);
             if (_remote.Contains(e.Node) && !isNeeded)
                 world.Fail($"{e.Node} is remote, and is promoted by itself");
             world.SetBacks.CheckPromotion(database, view, e.Node);
         }
-        Append(decided);
+        if (!Append(decided) || decided.Event is not DatabasePromoted promoted)
+            return;
+        if (!database.EarlySuccessors.IsNobody && view.Of(database.Last.Node)?.Entry != database.TakeoverAt)
+            EarlyTakeovers++;
+        if (TrustsAtOnce(promoted, database, view))
+            Append(new ReasonedEvent(new DatabaseSecured(database.Name, world.Log.Database.ListAt), "S is the list"));
+    }
+
+    /// <summary>Whether a leader without rule 6 makes the list of a promotion S at once.</summary>
+    private bool TrustsAtOnce(DatabasePromoted promoted, DatabaseState before, DatabaseView view)
+    {
+        var answers = view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == before.TakeoverAt).ToArray();
+        ReportedReplica[] members = [.. answers.Where(c => promoted.List.Copies.Contains(c.Report.Copy))];
+        return members.Length > 0
+            && members.All(c =>
+                (!world.Rules.Past && c.Report.End == promoted.From)
+                || (!world.Rules.Shown && Succession.MayBePromoted(before, answers, c))
+            );
     }
 
     private bool Append(ReasonedEvent decided)

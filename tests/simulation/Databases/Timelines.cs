@@ -16,14 +16,17 @@ internal sealed class Timelines
     /// <summary>Those that primaries have had.</summary>
     public IReadOnlyList<int> Numbers => _promoted;
 
+    /// <summary>Each promotion is forced to take a number above all earlier ones.</summary>
+    public bool AreUnique { get; init; }
+
     public int Of(string wal) => Of(wal[^1]);
 
     /// <summary>The first record of a new timeline. PostgreSQL gives it the number after the one that it has
     /// followed.</summary>
     public char Begin(string wal)
     {
-        _promoted.Add(Of(wal) + 1);
-        return BeginRestored(wal, after: 0);
+        _promoted.Add((AreUnique ? _numbers.Max() : Of(wal)) + 1);
+        return Add(_promoted[^1]);
     }
 
     /// <summary>The same for restored data, which serve no client on that timeline.</summary>

@@ -24,6 +24,10 @@ public sealed record DatabaseState(string Name)
     /// <see cref="SyncList.Needed"/> of them.</summary>
     public SyncList Successors { get; init; } = SyncList.Nobody;
 
+    /// <summary>The union of all lists since the last promotion, until <see cref="Successors"/> are proven. They have
+    /// the commits that the last primary has acknowledged, but may lack older ones (rule 6).</summary>
+    public SyncList EarlySuccessors { get; init; } = SyncList.Nobody;
+
     /// <summary>How long the primary had hung when the newest takeover began. Only outages use it.</summary>
     public TimeSpan HungFor { get; init; }
 

@@ -60,6 +60,7 @@ internal static class DatabaseRecords
                 TakeoverAt = context.Index,
                 IsLossAccepted = true,
                 Successors = SyncList.Of([e.Copy], 1),
+                EarlySuccessors = SyncList.Nobody,
                 Move = null,
             }
         );
@@ -93,6 +94,7 @@ internal static class DatabaseRecords
                 List = e.List,
                 ListAt = context.Index,
                 Successors = SyncList.Nobody,
+                EarlySuccessors = state.Level >= FeatureLevel.Fifth ? e.List : SyncList.Nobody,
                 Move = null,
             }
         );
@@ -114,6 +116,7 @@ internal static class DatabaseRecords
                 List = e.List,
                 ListAt = context.Index,
                 Successors = database.Successors.Or(e.List),
+                EarlySuccessors = database.EarlySuccessors.Or(e.List),
                 Move = null,
             }
         );
@@ -133,6 +136,7 @@ internal static class DatabaseRecords
                 database with
                 {
                     Successors = database.List,
+                    EarlySuccessors = SyncList.Nobody,
                     Failed = database.Failed.Remove(database.Last.Node),
                 }
             );
@@ -236,7 +240,8 @@ internal static class DatabaseRecords
         state.Databases.SetItems(
             state
                 .Databases.Values.Where(d => !d.IsLossAccepted)
-                .Select(d => KeyValuePair.Create(d.Name, d with { Successors = SyncList.Nobody, Move = null }))
+                .Select(d => d with { Successors = SyncList.Nobody, EarlySuccessors = SyncList.Nobody, Move = null })
+                .Select(d => KeyValuePair.Create(d.Name, d))
         );
 
     /// <summary>Planned moves may go to the node again.</summary>

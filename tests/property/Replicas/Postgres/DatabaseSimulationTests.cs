@@ -45,6 +45,20 @@ public sealed class DatabaseSimulationTests
     }
 
     [Fact]
+    public void Run_ANewPrimaryFailsBeforeItsListIsProven_AReplicaTakesOverWithAllRows()
+    {
+        var takeovers = 0;
+        for (ulong offset = 0; offset < Seeds; offset++)
+        {
+            var seed = DatabaseRun.FirstWithEarlySuccessors + offset;
+            var run = new DatabaseRun(seed, DatabaseRules.All);
+            Assert.True(run.Run() is "", $"seed {seed}: {run.World.Violation}\n{string.Join('\n', run.World.Story)}");
+            takeovers += run.World.Leader.EarlyTakeovers;
+        }
+        Assert.NotEqual(0, takeovers);
+    }
+
+    [Fact]
     public void Run_OfTwoNodesWithoutAWitness_LosesNoAcknowledgedRow()
     {
         for (ulong seed = 1; seed <= Seeds; seed++)

@@ -145,8 +145,7 @@ internal sealed class WorldData
             _database.Rows.Show(Host.Id, Server.Wal, order.History);
         Server.BecomePrimary(_promotion?.List ?? SyncList.Closed);
         // All processes of a replica have read its closed list long before (rule 1).
-        if (_promotion is null)
-            Server.Use(SyncList.Closed);
+        Server.Use(_promotion?.List ?? SyncList.Closed);
         (HasSignal, WasStandby) = (false, false);
     }
 }

@@ -29,6 +29,13 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
     {
         if (!order.IsInDoubt && !Lineage.Explains(order.History, data.Server.End.Timeline, Parent))
             SetAside("is on a timeline that no promotion has begun");
+        if (
+            order is DetachReplica { IsInDoubt: false, History: [.., var last] }
+            && data.Memory.Follows(order.Loss)
+            && timelines.ForksOf(data.Server.Wal) is [.., var fork]
+            && Lineage.IsEarly(fork, last.From)
+        )
+            SetAside("is on a timeline that began too early");
     }
 
     /// <returns>Why the copy may not follow yet; null: it may.</returns>

@@ -68,6 +68,14 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
             && !ParentsOf(end.Timeline).Any(parent => Lineage.Explains(order.History, end.Timeline, parent))
         )
             MarkStray($"is on timeline {end.Timeline}, which no promotion of the cluster has begun");
+        // Rule 6 trusts a copy on the newest timeline to have all WAL that the promotion names.
+        if (
+            order is DetachReplica { IsInDoubt: false, History: [.., var last] }
+            && context.StateFile.Stored.IsInHistoryAfter(order.Loss)
+            && TimelineFile.ForksOf(context.Files, end.Timeline) is [.., var fork]
+            && Lineage.IsEarly(fork, last.From)
+        )
+            MarkStray($"is on a timeline that began at {fork}, although the database had WAL up to {last.From}");
     }
 
     /// <summary>Gives the copy a new name if it lacks WAL that it once had. Such data come from a backup or a snapshot,

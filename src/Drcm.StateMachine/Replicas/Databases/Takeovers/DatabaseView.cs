@@ -114,7 +114,8 @@ public sealed record DatabaseView
     public bool IsPassedOver(DatabaseState database, ReportedReplica replica) =>
         Remote.Contains(replica.Node)
         && replica.Report.Copy != database.Last.Copy
-        && !database.Successors.Copies.Contains(replica.Report.Copy);
+        && !database.Successors.Copies.Contains(replica.Report.Copy)
+        && !database.EarlySuccessors.Copies.Contains(replica.Report.Copy);
 
     /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does
     /// not.</summary>

@@ -22,15 +22,14 @@ internal static class Succession
                 .Add(database.Last.Copy)
                 .IsSubsetOf(replicas.Select(c => c.Report.Copy));
         }
-        var (presentSuccessors, needed) = (0, successors.Count - database.Successors.Needed + 1);
-        foreach (var (node, report) in replicas.Where(c => !c.IsSetBack))
-        {
-            if (node == database.Last.Node && report.Copy == database.Last.Copy)
-                return true;
-            if (database.Successors.Copies.Contains(report.Copy))
-                presentSuccessors++;
-        }
-        return !database.Successors.IsNobody && presentSuccessors >= needed;
+        ReportedReplica[] intact = [.. replicas.Where(c => !c.IsSetBack)];
+        var early = database.EarlySuccessors;
+        return intact.Any(c => c.Node == database.Last.Node && c.Report.Copy == database.Last.Copy)
+            || AreEnoughOf(database.Successors, intact)
+            || (
+                AreEnoughOf(early, intact)
+                && intact.Any(c => early.Copies.Contains(c.Report.Copy) && IsPast(database.Last.From, c.Report.End))
+            );
     }
 
     /// <summary>Whether a replica may be promoted: it has at least as much WAL as enough others.</summary>
@@ -40,4 +39,11 @@ internal static class Succession
         IEnumerable<ReportedReplica> answers,
         ReportedReplica replica
     ) => CoversAllCommits(database, answers.Where(a => a.Report.End <= replica.Report.End));
+
+    private static bool AreEnoughOf(SyncList list, ReportedReplica[] replicas) =>
+        !list.IsNobody && replicas.Count(c => list.Copies.Contains(c.Report.Copy)) > list.Members.Count - list.Needed;
+
+    /// <summary>Whether a copy has WAL of the timeline that began at the fork. It then has all older commits, and its
+    /// own promotion would not repeat the number of that timeline (rule 6).</summary>
+    private static bool IsPast(WalEnd fork, WalEnd end) => end.Timeline > fork.Timeline && end.Position > fork.Position;
 }
