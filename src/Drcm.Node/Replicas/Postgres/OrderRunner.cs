@@ -27,6 +27,7 @@ internal sealed class OrderRunner
     private readonly StalledReplay _stalledReplay;
     private readonly LostFiles _lostFiles;
     private bool _hasRunAnOrder;
+    private bool _wasInTakeover;
 
     public OrderRunner(
         ReplicaContext context,
@@ -57,6 +58,8 @@ internal sealed class OrderRunner
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
+        _orderWork.IsFirstConnection = _wasInTakeover && order is Follow;
+        _wasInTakeover = order is DetachReplica or DemoteForSwitchover;
         _orderWork.ReportedProgress = new OrderProgress(order.Entry) { Loss = order.Loss };
         if (order is Follow)
             (_orderWork.FailedPromotion, _orderWork.TakeoverPause) = (null, null);

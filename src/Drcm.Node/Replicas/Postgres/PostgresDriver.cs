@@ -219,6 +219,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         if (facts is not null)
             _context.StateFile.StoreWalEnd(copyName, facts.DurableWalEnd);
         var stored = _context.StateFile.Stored;
+        _orderWork.NoteStream(_order, facts);
         if (facts is { IsStreaming: true })
             _notStreamingSince = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
@@ -398,8 +399,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         {
             { IsStreaming: true } => StreamState.Streaming,
             _ when progress.IsRejoining => StreamState.Lost,
-            _ when _notStreamingSince is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter =>
-                StreamState.Lost,
+            _ when _notStreamingSince is not 0 and var at
+                    && _context.Time.GetElapsedTime(at) >= _orderWork.LostAfter(_context, facts) => StreamState.Lost,
             _ => StreamState.Waiting,
         };
 

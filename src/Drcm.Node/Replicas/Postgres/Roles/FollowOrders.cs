@@ -309,7 +309,7 @@ internal sealed class FollowOrders(
         while (true)
         {
             var primary = context.Addresses(order.Primary);
-            var stream = new ReplicaStream(context, postgres.Settings);
+            var stream = new ReplicaStream(context, postgres.Settings) { Work = orderWork };
             // Forgetting the primary makes the next step write the connection's settings again.
             if (context.LacksSlot || !File.Exists(context.Files.OwnPassword))
                 orderWork.ReportedProgress = orderWork.ReportedProgress with { FollowedPrimary = null };

@@ -19,6 +19,10 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a first connection waits for its slot. A near primary makes it in that time. With a far one,
+    /// the receiver logs in meanwhile, which takes more round trips than the slot.</summary>
+    private static readonly TimeSpan SlotHeadStart = TimeSpan.FromMilliseconds(50);
+
     /// <summary>Where the receiver continues, once the WAL on the own disk is replayed.</summary>
     private const string NeededPositionQuery = """
         select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) from pg_stat_activity
@@ -42,6 +46,9 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
         """;
 
+    /// <summary>Has <see cref="WorkState.IsFirstConnection"/>; null: this is no such connection.</summary>
+    public WorkState? Work { get; init; }
+
     private string SlotName => ReplicaSlots.Of(context.StateFile.Stored.Name);
 
     /// <summary>Starts the server as a replica of that primary. A rewound copy accepts no session before it has
@@ -62,8 +69,17 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     public async Task ConnectAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
     {
         WriteSettings(primary);
-        await AskForSlotAsync(primary, ReplicaSlots.PrepareAsync, cancellationToken);
+        if (Work is not { IsFirstConnection: true })
+        {
+            await AskForSlotAsync(primary, ReplicaSlots.PrepareAsync, cancellationToken);
+            server.Reload();
+            return;
+        }
+        // A new primary has no former connection of this replica that would have to end first.
+        var slot = AskForSlotAsync(primary, ReplicaSlots.KeepAsync, cancellationToken);
+        _ = await Task.WhenAny(slot, Task.Delay(SlotHeadStart, context.Time, CancellationToken.None));
         server.Reload();
+        await slot;
     }
 
     /// <summary>Waits until the replica accepts sessions, for which it may first need more WAL. Meanwhile, the primary
@@ -220,6 +236,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         catch (DatabaseException e)
         {
             reportWaitReason($"the primary cannot be reached: {e.Message}");
+            if (Work is not null && e is { IsTimeout: false, IsFull: false })
+                Work.IsFirstConnection = false;
         }
         return false;
     }

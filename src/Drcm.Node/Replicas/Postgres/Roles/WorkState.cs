@@ -1,5 +1,7 @@
 using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
@@ -79,6 +81,10 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
     /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
     public bool HasOtherDatabase { get; set; }
 
+    /// <summary>The replica comes straight from a takeover. It has not received the new timeline yet, and the new
+    /// primary has not refused it.</summary>
+    public bool IsFirstConnection { get; set; }
+
     public bool IsReinitRequested => _reinitRequest is not null;
 
     /// <summary>Registers an operator's request for a new base backup. The next attempt at an order takes it.</summary>
@@ -103,6 +109,21 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
     {
         _orderProblems = [new(ProblemCode.OrderWaits, ProblemEffects.HindersOrder, why)];
         LastError = null;
+    }
+
+    /// <summary>How long a replica may receive nothing before commits stop waiting for it. Hosts are busiest after a
+    /// takeover, so a running server gets <c>hang_timeout</c> for its first connection.</summary>
+    public TimeSpan LostAfter(ReplicaContext context, ServerFacts? facts) =>
+        IsFirstConnection && facts is not null && context.HungAfter() > context.LostAfter
+            ? context.HungAfter()
+            : context.LostAfter;
+
+    /// <summary>Ends <see cref="IsFirstConnection"/> if a poll shows the stream of the order's timeline. A replica may
+    /// connect before the promotion has ended, and then loses its stream once more.</summary>
+    public void NoteStream(ReplicaOrder? order, ServerFacts? facts)
+    {
+        if (facts is { IsStreaming: true } && facts.End.Timeline > order?.History.LastOrDefault()?.From.Timeline)
+            IsFirstConnection = false;
     }
 
     /// <summary>Forgets what has hindered the order.</summary>
