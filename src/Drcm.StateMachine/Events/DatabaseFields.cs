@@ -44,6 +44,7 @@ internal static class DatabaseFields
             EarlySuccessors = f.HasValue(d?.EarlySuccessors.IsNobody == false)
                 ? f.Part(d?.EarlySuccessors, List)
                 : SyncList.Nobody,
+            HandedOverAt = f.HasValue(d?.HandedOverAt is not null) ? f.Time(d?.HandedOverAt) : null,
         };
 
     public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) =>
@@ -76,6 +77,7 @@ internal static class DatabaseFields
             ReachesLostPrimary = f.HasMore(r?.ReachesLostPrimary == true) && f.Flag(r?.ReachesLostPrimary),
             FailsToStart = f.HasMore(r?.FailsToStart == true) && f.Flag(r?.FailsToStart),
             RefusesReplicas = f.HasMore(r?.RefusesReplicas == true) && f.Flag(r?.RefusesReplicas),
+            IsHandingOver = f.HasMore(r?.IsHandingOver == true) && f.Flag(r?.IsHandingOver),
             Backups = f.HasValue(r?.Backups is not null) ? f.Part(r?.Backups, Backups) : null,
         };
 

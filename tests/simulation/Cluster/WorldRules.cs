@@ -51,6 +51,9 @@ internal sealed record WorldRules
     /// <summary>Rule 10 of databases. Off: only a lease backs a primary, whatever its replicas confirm.</summary>
     public bool ProbesStandbys { get; init; } = true;
 
+    /// <summary>Off: in a switchover, the address leaves as soon as the primary has stopped.</summary>
+    public bool MovesAddressLast { get; init; } = true;
+
     /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>
     public bool RenewsGenerationAfterLoss { get; init; } = true;
 

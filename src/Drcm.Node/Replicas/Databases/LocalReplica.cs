@@ -43,6 +43,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     private readonly LastingProblem _settingsProblem;
     private readonly LastingProblem _promotionProblem;
     private readonly LastingProblem _hookProblem;
+    private readonly Handover _handover = new();
     private readonly Task _controlLoop;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
@@ -132,7 +133,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <summary>Whether the log has ordered a switchover away from this primary. Then the exit of its server is no
     /// failure.</summary>
     public bool IsSwitchingOver =>
-        _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
+        _handover.IsRecent
+        || (_database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self);
 
     /// <summary>An operator wants the servers of the database stopped.</summary>
     public bool IsStopWanted
@@ -314,7 +316,7 @@ internal sealed class LocalReplica : IAsyncDisposable
                 var report = await _driver.ReportAsync(_stopLoop.Token);
                 SendOrder(_driver, report);
                 problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
-                PublishReport(report);
+                PublishReport(report with { IsHandingOver = _handover.IsWaiting });
             }
             catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
             {
@@ -388,7 +390,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         if (_isLogReplaced)
             driver.ForgetOrder();
         _isLogReplaced = false;
-        if (_database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
+        _handover.See(_database, report, IsResourceStarted, Time.GetElapsedTime(0));
+        if (_handover.IsWaiting || _database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
             return;
         // Without a state, the order is to stop managing the server.
         var wantedState =

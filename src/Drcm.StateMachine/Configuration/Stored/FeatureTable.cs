@@ -79,6 +79,7 @@ public static class FeatureTable
         ),
         new(FeatureLevel.Fifth, "the site of the last owner of a slot in the state"),
         new(FeatureLevel.Fifth, "the early successors of a new primary in the state"),
+        new(FeatureLevel.Fifth, "the time of a switchover in the state"),
         new(FeatureLevel.Fifth, "a row with one address for each network", d =>
             d.Resources.Any(r => r is IpAddressDefinition { HasSeveral: true })
         ),

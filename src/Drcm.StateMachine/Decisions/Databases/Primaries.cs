@@ -13,6 +13,10 @@ namespace Drcm.StateMachine.Decisions.Databases;
 /// <see cref="Switchovers"/> come first then.</summary>
 internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRules
 {
+    /// <summary>Slots may have stayed behind a switchover that nobody asks for any more.</summary>
+    public override bool MayHaveLostCopy =>
+        state.Databases.Values.Any(d => state.SlotsOf(d.Id).Any(s => s.IsPlaced && s.Owner != d.PrimaryNode));
+
     public override ReplicaObstacle? WhyNotWriter(NodeId node, SlotTopology topology, SlotState slot)
     {
         if (topology.Unit.Databases is not [var first, ..] databases)
@@ -98,6 +102,13 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
             : null;
         if (needed is { } withdrawn && Of(withdrawn) is null)
             return new(CauseCode.Primary, owner, Of: $"{withdrawn}");
+        // The target of a switchover was lost before the slots had followed it. Clients would reach a replica.
+        if (
+            Of(first) is { Move: null, Last.Node: var promoted }
+            && promoted != owner
+            && state.Nodes.GetValueOrDefault(promoted)?.Status != NodeStatus.Up
+        )
+            return new(CauseCode.Primary, owner, Of: $"{first}");
         // The primary is on a node that takes no slots. It is handed over when they are free.
         return WhyLeave(topology) is { } leaving && leaving.Owner != owner
             ? new(CauseCode.Primary, owner, Of: $"{first}")
@@ -124,7 +135,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         select DatabaseRisks.WithOthers(DatabaseRisks.Of(state, this, slot.Unit, target), placement, slot, node);
 
     public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
-        Switchovers.Order(plan, this, unit, cause, names);
+        Switchovers.Order(plan, this, unit, cause, names) || KeepsAddress(plan, unit, cause.Owner);
 
     public override bool SwitchesOverBeforeStart(Plan plan, SlotTopology topology, NodeId node) =>
         WhyLeave(topology) is { } cause
@@ -136,7 +147,9 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         SlotTopology topology,
         SlotState slot,
         Cause cause
-    ) => Switchovers.ComesFirst(plan, this, placement, topology, slot, cause);
+    ) =>
+        Switchovers.ComesFirst(plan, this, placement, topology, slot, cause)
+        || (cause.Code == CauseCode.Shutdown && KeepsAddress(plan, topology.Unit, cause.Owner));
 
     /// <summary>A database of the unit that would leave a gap in its WAL archive by a move; null: there is
     /// none.</summary>
@@ -173,6 +186,24 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         : IsRemote(database, node) ? $"{node} is a remote copy of {database.FullName} ([CM_OPTIONS])"
         : view.Reports.IsEmpty ? SwitchoverSuccessor.WhyNobody(database)
         : SwitchoverSuccessor.WhyNot(database, node, ReportOf(node, database.Name), IsFitNeighbour(database, node));
+
+    /// <summary>Whether the slots stay on a former primary until the next one serves, so that their address is on no
+    /// host only for a moment. Members of other kinds need time to stop and start, so their unit does not wait.
+    /// </summary>
+    private bool KeepsAddress(Plan plan, Unit unit, NodeId owner)
+    {
+        if (unit.Databases is not [var first, ..] || Of(first) is not { } database || database.PrimaryNode == owner)
+            return false;
+        if (ReportOf(owner, database.Name) is not { IsHandingOver: true })
+            return false;
+        var addresses = unit.Members.Count(member => member.Id.Resource.Kind == ResourceKind.Ip);
+        if (addresses == 0 || addresses + unit.Databases.Length < unit.Members.Length)
+            return false;
+        if (ReportOf(database.PrimaryNode, database.Name) is { Role: ReplicaRole.Primary })
+            return false;
+        plan.Refuse($"the address of {first} stays on {owner} until {database.PrimaryNode} has become the primary");
+        return true;
+    }
 
     /// <summary>The node that has the slot, or else what runs together with it.</summary>
     private NodeId? OwnerOf(SlotTopology topology, SlotState slot) =>

@@ -31,6 +31,9 @@ public sealed record DatabaseState(string Name)
     /// <summary>How long the primary had hung when the newest takeover began. Only outages use it.</summary>
     public TimeSpan HungFor { get; init; }
 
+    /// <summary>When the takeover of a switchover began; null: the newest one was none. Only outages use it.</summary>
+    public DateTimeOffset? HandedOverAt { get; init; }
+
     /// <summary>The ordered switchover; null: the primary stays where it is. Once the takeover has begun, the leader
     /// prefers the switchover's target.</summary>
     public Switchover? Move { get; init; }

@@ -85,6 +85,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>No replica could connect to this server, because of its TLS or its listen addresses.</summary>
     public bool RefusesReplicas { get; init; }
 
+    /// <summary>The primary has stopped for a switchover, and stays stopped while its node keeps the floating address
+    /// (<see cref="Handover"/>).</summary>
+    public bool IsHandingOver { get; init; }
+
     /// <summary>A takeover would get no answer of this replica.</summary>
     internal bool CannotAnswer => IgnoresSettings || LacksTablespace;
 
@@ -147,7 +151,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (UserSlots, IgnoresSettings, Settings) == (other.UserSlots, other.IgnoresSettings, other.Settings)
         && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
-        && IsLate == other.IsLate
+        && (IsLate, IsHandingOver) == (other.IsLate, other.IsHandingOver)
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())

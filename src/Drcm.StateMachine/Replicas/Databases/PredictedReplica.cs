@@ -49,6 +49,7 @@ public static class PredictedReplica
                 : order is Follow ? StreamState.Streaming
                 : StreamState.Waiting,
             IsInForce = order is Serve,
+            IsHandingOver = false,
             IsArchiveBehind = report.IsArchiveBehind && order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Members] : [],
         };

@@ -41,6 +41,7 @@ internal static class DatabaseRecords
             {
                 TakeoverAt = context.Index,
                 HungFor = e.Delay,
+                HandedOverAt = state.Level >= FeatureLevel.Fifth && database.Move is not null ? context.At : null,
             }
         );
     }
@@ -91,6 +92,7 @@ internal static class DatabaseRecords
                         ? promotion
                         : database.Loss,
                 TakeoverAt = LogIndex.None,
+                HandedOverAt = database.Promotions.LastOrDefault()?.Node == e.Node ? null : database.HandedOverAt,
                 List = e.List,
                 ListAt = context.Index,
                 Successors = SyncList.Nobody,

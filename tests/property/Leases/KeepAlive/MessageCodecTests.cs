@@ -452,6 +452,7 @@ public sealed class MessageCodecTests
             ReachesLostPrimary = random.Chance(0.5),
             FailsToStart = random.Chance(0.5),
             RefusesReplicas = random.Chance(0.5),
+            IsHandingOver = random.Chance(0.5),
         };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>

@@ -114,6 +114,7 @@ internal sealed partial class WorldHost
             return false;
         var isGood =
             request.Kind == ActionKind.Stop
+            || (request.Kind != ActionKind.Start && Copy is { HasRole: true, HasJustHandedOver: true })
             || Copy is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true });
         ActionEnded(
             new ActionResult(

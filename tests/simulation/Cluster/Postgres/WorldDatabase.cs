@@ -34,6 +34,9 @@ internal sealed class WorldDatabase
 
     public DatabaseOperator Operator { get; }
 
+    /// <summary>The last time at which no server was a primary, and no node had the address.</summary>
+    public TimeSpan UnansweredAt { get; private set; }
+
     public WorldData Of(NodeId node) => _data[node];
 
     public void Heal()
@@ -46,6 +49,11 @@ internal sealed class WorldDatabase
     {
         if (!_hasBegun)
             Begin();
+        if (
+            _data.Values.All(copy => copy.Server.Role != ReplicaRole.Primary)
+            && !_world.Truth.Slots.Values.Any(s => s.Id.Resource.Kind == ResourceKind.Ip && s.IsPlaced)
+        )
+            UnansweredAt = _world.Now;
         foreach (var (node, data) in _data)
         {
             data.Advance();

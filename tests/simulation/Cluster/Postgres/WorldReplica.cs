@@ -13,6 +13,7 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     private static readonly TimeSpan ProblemTimeout = TimeSpan.FromSeconds(5);
 
     private readonly WorldOrderRunner _work = new(world, database, data);
+    private readonly Handover _handover = new();
     private TimeSpan _streamedAt = world.Now;
     private TimeSpan _fineAt = world.Now;
     private DatabaseState? _record;
@@ -38,6 +39,8 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
 
     public bool IsPassedOver => _record is { } record && record.PrimaryNode != data.Host.Id;
 
+    public bool HasJustHandedOver => _handover.IsRecent;
+
     public bool IsSwitchingOver =>
         _record is { Move: { } move } record && record.Last.Node == data.Host.Id && move.Node != data.Host.Id;
 
@@ -58,8 +61,8 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     {
         if (!world.Random.Chance(data.IsSlow ? 0.01 : 0.3))
             return false;
-        if (_record is not null && !_work.IsPromoting)
-            Take(ReplicaOrders.Of(_record, data.Host.Id, Look()));
+        if (_record is not null && !_work.IsPromoting && Look() is { IsHandingOver: false } seen)
+            Take(ReplicaOrders.Of(_record, data.Host.Id, seen));
         var problem = _work.Step();
         if (problem.Length == 0)
             _fineAt = world.Now;
@@ -83,6 +86,14 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     }
 
     private ReplicaReport Look()
+    {
+        var report = LookAtServer();
+        if (world.Rules.MovesAddressLast)
+            _handover.See(_record, report, HasRole, world.Now);
+        return report with { IsHandingOver = _handover.IsWaiting };
+    }
+
+    private ReplicaReport LookAtServer()
     {
         var server = data.Server;
         if (data.IsRunning && server.End > data.Memory.Known)
