@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
@@ -26,6 +27,34 @@ public sealed class TakeoverTests
 
         var rows = await ReadAsync(trio);
         Assert.DoesNotContain(client.Acknowledged.Keys, number => !rows.Contains(number));
+    }
+
+    [Fact]
+    public async Task Takeover_NewPrimaryIsLostAfterItsFirstCommit_ItsReplicaIsPromoted()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var (a, c) = (DatabaseTrio.Names[0], DatabaseTrio.Names[2]);
+        var end = (await trio.StopAsync(a)).End;
+        _ = await trio.UntilAsync(c, r => r.IsSilent);
+        trio.PromoteTo(a, end, SyncList.Of([trio[c].Report!.Copy], 1));
+        await trio.UntilAsync(a, r => r.Role == ReplicaRole.Primary);
+        await trio[a].Database.AskAsync("create table t as select 1 as i");
+        await trio.CutAsync(a);
+
+        await trio.UntilAsync(c, r => r.Receipt != StreamState.Streaming && Decides(r));
+        var answer = await trio.StopAsync(c);
+
+        Assert.True(Decides(answer));
+        Assert.False(Decides(answer with { End = end }));
+        trio.PromoteTo(c, answer.End, SyncList.Nobody);
+        await trio.UntilAsync(c, r => r.Role == ReplicaRole.Primary && r.End.Timeline == end.Timeline + 2);
+        Assert.Equal(1, Assert.Single(await ReadAsync(trio)));
+
+        bool Decides(ReplicaReport report)
+        {
+            var view = new DatabaseView { Copies = [new(c, report)], Up = [c] };
+            return DatabaseDecider.Next(trio.State with { EarlySuccessors = trio.State.List }, view) is not null;
+        }
     }
 
     private static async Task TakeOverAsync(DatabaseTrio trio, RowClient client)
