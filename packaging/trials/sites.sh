@@ -153,7 +153,6 @@ step_far() {
     change=$(setting dead_node_count "$count")
     if on 1 sh -c "$(applying "$change")"; then
         note='by config apply'
-        for k in 1 2 3 4 5; do typed $k /usr/lib/drcm/renew; done
     else
         note='by an edit on every node'
         for k in 1 2 3 4 5; do edit $k /etc/drcm/cm.cfg "$change"; done

@@ -14,7 +14,6 @@ namespace Drcm.Consensus.Membership;
 /// learner until it starts a new cluster with others, or a leader asks it to join.</remarks>
 public sealed partial class ClusterLog : IReplicatedLog
 {
-    private readonly ClusterLogOptions _options;
     private readonly ILogger _logger;
     private readonly ILogTransport _transport;
     private readonly GenerationRequests _requests;
@@ -23,6 +22,7 @@ public sealed partial class ClusterLog : IReplicatedLog
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _switching = new(1, 1);
     private readonly Lock _peersSync = new();
+    private volatile ClusterLogOptions _options;
     private IReadOnlyDictionary<string, IPEndPoint> _nodes;
     private IReadOnlyDictionary<string, IPEndPoint> _members = new Dictionary<string, IPEndPoint>();
     private IReplicatedLog _log;

@@ -25,7 +25,7 @@ public sealed class PeerAsking : IAsyncDisposable
         var self = $"{Mark}{host}";
         var handshake = new PeerHandshake(self, keys, Refused, counters);
         handshake.Paths.UserTimeout = connectTimeout;
-        _requests = new(self, handshake, localAddress: null, connectTimeout, counters, new RequestDoor());
+        _requests = new(self, handshake, localAddress: null, () => connectTimeout, counters, new RequestDoor());
         _requests.SetPeers(nodes);
     }
 

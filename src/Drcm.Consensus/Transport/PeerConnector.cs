@@ -12,8 +12,8 @@ namespace Drcm.Consensus.Transport;
 internal sealed class PeerConnector(
     PeerHandshake handshake,
     IPAddress? localAddress,
-    TimeSpan connectTimeout,
-    TimeSpan requestTimeout,
+    Func<TimeSpan> connectTimeout,
+    Func<TimeSpan> requestTimeout,
     TransportCounters counters
 ) : IConnectionFactory
 {
@@ -30,7 +30,7 @@ internal sealed class PeerConnector(
 
     /// <summary>Shorter than any election timeout, so that a peer that is back is found in time for the next
     /// election.</summary>
-    private TimeSpan SilenceMemory => requestTimeout * 0.6;
+    private TimeSpan SilenceMemory => requestTimeout() * 0.6;
 
     public async ValueTask<ConnectionContext> ConnectAsync(
         EndPoint endpoint,
@@ -54,8 +54,8 @@ internal sealed class PeerConnector(
                 (IPEndPoint)endpoint,
                 localAddress,
                 Preamble.Raft,
-                connectTimeout,
-                requestTimeout,
+                connectTimeout(),
+                requestTimeout(),
                 cancellationToken
             );
             Met?.Invoke(stream.PeerName);
@@ -112,7 +112,7 @@ internal sealed class PeerConnector(
     private void OnDisposed(SocketConnection closed, EndPoint endpoint, TimeSpan unanswered)
     {
         _open.TryRemove(closed, out _);
-        if (unanswered >= requestTimeout * SilentPart)
+        if (unanswered >= requestTimeout() * SilentPart)
         {
             MarkSilent(endpoint);
         }

@@ -11,7 +11,7 @@ namespace Drcm.Consensus.Transport;
 internal sealed class PeerListener(
     IReadOnlyList<IPEndPoint> endPoints,
     PeerHandshake handshake,
-    TimeSpan preambleTimeout,
+    Func<TimeSpan> preambleTimeout,
     Func<int> connectionsMax,
     TransportCounters counters,
     Func<PeerStream, CancellationToken, Task> servePeer,
@@ -183,7 +183,7 @@ internal sealed class PeerListener(
         try
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            deadline.CancelAfter(preambleTimeout);
+            deadline.CancelAfter(preambleTimeout());
             isGuest = Guests is not null && await Guests.IsGuestAsync(socket, deadline.Token);
             if (!isGuest)
                 opened = await handshake.AcceptAsync(socket, IsServed, deadline.Token);

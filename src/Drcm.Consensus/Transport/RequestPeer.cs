@@ -9,7 +9,7 @@ internal sealed class RequestPeer(
     IPEndPoint endPoint,
     PeerHandshake handshake,
     IPAddress? localAddress,
-    TimeSpan connectTimeout,
+    Func<TimeSpan> connectTimeout,
     TransportCounters counters
 ) : IDisposable
 {
@@ -21,8 +21,6 @@ internal sealed class RequestPeer(
     /// first.</summary>
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(30);
 
-    private readonly TimeSpan _handshakeTimeout =
-        3 * connectTimeout > HandshakeLeast ? 3 * connectTimeout : HandshakeLeast;
     private readonly SemaphoreSlim _free = new(RequestLimits.ToOneMemberMax);
     private readonly Stack<(PeerStream Stream, long Since)> _idle = new();
     private bool _isClosed;
@@ -49,8 +47,8 @@ internal sealed class RequestPeer(
                         endPoint,
                         localAddress,
                         Preamble.Request,
-                        connectTimeout,
-                        _handshakeTimeout,
+                        connectTimeout(),
+                        3 * connectTimeout() > HandshakeLeast ? 3 * connectTimeout() : HandshakeLeast,
                         deadline
                     );
                 hasWritten = true;

@@ -9,7 +9,7 @@ internal sealed class TcpPeerChannel(
     string self,
     PeerHandshake handshake,
     IPAddress? localAddress,
-    TimeSpan connectTimeout,
+    Func<TimeSpan> connectTimeout,
     TransportCounters counters
 ) : IPeerChannel, IAsyncDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class TcpPeerChannel(
     public const int FrameBytesMax = 64 * 1024;
     public const byte UserFrame = 0;
     private const int PrefixBytes = sizeof(int) + 1;
-    private TimeSpan HandshakeTimeout => TimeSpan.FromSeconds(Math.Max(1, 3 * connectTimeout.TotalSeconds));
+    private TimeSpan HandshakeTimeout => TimeSpan.FromSeconds(Math.Max(1, 3 * connectTimeout().TotalSeconds));
 
     private readonly Lock _sync = new();
     private Dictionary<string, FrameSender> _senders = new(StringComparer.Ordinal);
@@ -139,7 +139,7 @@ internal sealed class TcpPeerChannel(
         FrameSender sender = new(
             endPoint,
             stop =>
-                handshake.ConnectAsync(endPoint, localAddress, Preamble.Peer, connectTimeout, HandshakeTimeout, stop),
+                handshake.ConnectAsync(endPoint, localAddress, Preamble.Peer, connectTimeout(), HandshakeTimeout, stop),
             counters
         );
         if (_isStarted)

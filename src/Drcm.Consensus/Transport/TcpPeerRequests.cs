@@ -6,7 +6,7 @@ internal sealed class TcpPeerRequests(
     string self,
     PeerHandshake handshake,
     IPAddress? localAddress,
-    TimeSpan connectTimeout,
+    Func<TimeSpan> connectTimeout,
     TransportCounters counters,
     RequestDoor door
 ) : IPeerRequests, IAsyncDisposable

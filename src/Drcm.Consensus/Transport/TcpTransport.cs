@@ -21,12 +21,13 @@ internal sealed class TcpTransport : ILogTransport
     private readonly PeerConnector _connector;
     private readonly PeerHandshake _handshake;
     private readonly TransportKeys _keys;
-    private readonly TimeSpan _renewalMax;
     private readonly ITimer _cutting;
+    private volatile TransportOptions _options;
     private volatile int _peerCount;
 
     public TcpTransport(TransportOptions options, RefusedPeers refused, TransportCounters counters)
     {
+        _options = options;
         var self = options.Members[options.Self];
         var localAddress = options.LocalAddress ?? (IsAny(self.Address) ? null : self.Address);
         options.Paths.UserTimeout = options.Times.Unacknowledged;
@@ -35,14 +36,14 @@ internal sealed class TcpTransport : ILogTransport
             Generation = options.Generation.Name,
             Paths = options.Paths,
         };
-        _peers = new(options.Self, handshake, localAddress, options.Times.Connect, counters);
-        _requests = new(options.Self, handshake, localAddress, options.Times.Connect, counters, options.Door);
+        _peers = new(options.Self, handshake, localAddress, ConnectTimeout, counters);
+        _requests = new(options.Self, handshake, localAddress, ConnectTimeout, counters, options.Door);
         var any = self.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
         var port = options.Paths.ListensEverywhere ? new IPEndPoint(any, self.Port) : self;
         _listener = new(
             [port, .. IsAny(port.Address) ? [] : options.Paths.Own],
             handshake,
-            options.PreambleTimeout,
+            () => _options.PreambleTimeout,
             () => ConnectionsPerMemberMax * (_peerCount + 1),
             counters,
             _peers.ServeAsync,
@@ -52,8 +53,8 @@ internal sealed class TcpTransport : ILogTransport
         if (!IsAny(port.Address))
             options.Paths.Listen = own => _listener.Listen([self, .. own]);
         SetPeers(options.Members);
-        _connector = new(handshake, localAddress, options.Times.Connect, options.Times.Request, counters);
-        (_keys, _renewalMax) = (options.Keys, options.Times.Upper * RenewalElections);
+        _connector = new(handshake, localAddress, ConnectTimeout, () => _options.Times.Request, counters);
+        _keys = options.Keys;
         _cutting = TimeProvider.System.CreateTimer(
             _ => CutRetired(),
             null,
@@ -107,6 +108,13 @@ internal sealed class TcpTransport : ILogTransport
 
     public bool CloseRetired() => _connector.CloseRetired();
 
+    /// <summary>Sets the time limits of new connections.</summary>
+    public void ChangeTimes(ElectionTimes times)
+    {
+        _options = _options with { Times = times };
+        _options.Paths.UserTimeout = times.Unacknowledged;
+    }
+
     public void Listen() => _listener.Start();
 
     public void StartSending() => _peers.Start();
@@ -124,7 +132,10 @@ internal sealed class TcpTransport : ILogTransport
         await _peers.DisposeAsync();
     }
 
-    private void CutRetiredLater(object? sender, EventArgs e) => _cutting.Change(_renewalMax, Timeout.InfiniteTimeSpan);
+    private TimeSpan ConnectTimeout() => _options.Times.Connect;
+
+    private void CutRetiredLater(object? sender, EventArgs e) =>
+        _cutting.Change(_options.Times.Upper * RenewalElections, Timeout.InfiniteTimeSpan);
 
     private void CutRetired()
     {

@@ -48,6 +48,7 @@ internal static class DaemonAssembly
             peers.Udp,
             loop,
             control,
+            new ElectionTiming(loop, log, spool.Edited?.After),
             service.Rotator,
             protection.Guard,
             service.Watch,

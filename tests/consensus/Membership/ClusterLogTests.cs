@@ -23,6 +23,32 @@ public sealed class ClusterLogTests
         await cluster.AllHaveAsync(await cluster.AppendAsync("of the other two", limit.Token), limit.Token);
     }
 
+    [Theory]
+    [InlineData("a")]
+    [InlineData("a b c")]
+    public async Task ChangeTimes_OnAllNodes_ElectsAgainAndReadersContinue(string voters)
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(voters.Split(' '), "learner");
+        await cluster.StartAsync(limit.Token, cluster.Names);
+        var before = await cluster.AppendAsync("before", limit.Token);
+        await cluster.AllHaveAsync(before, limit.Token);
+        var leader = await cluster.LeaderAsync(limit.Token);
+        var term = leader.Leadership.Term;
+        await using var reader = leader.ReadCommittedAsync(before, limit.Token).GetAsyncEnumerator(limit.Token);
+        var next = reader.MoveNextAsync().AsTask();
+        var times = ElectionTimes.Within(TimeSpan.FromSeconds(6));
+
+        foreach (var log in cluster.Running)
+            await log.ChangeTimesAsync(times, limit.Token);
+        await cluster.AllHaveAsync(await cluster.AppendAsync("after", limit.Token), limit.Token);
+
+        Assert.True(await next);
+        Assert.Equal("after", Encoding.UTF8.GetString(reader.Current.Payload.Span));
+        Assert.True(reader.Current.Term > term);
+        Assert.Equal((times, times), (leader.Times, cluster["learner"].Times));
+    }
+
     [Fact]
     public async Task Start_OtherDigest_DoesNotBeginWithIt()
     {

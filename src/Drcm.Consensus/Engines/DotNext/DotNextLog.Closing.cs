@@ -19,6 +19,17 @@ public sealed partial class DotNextLog
     private readonly ConcurrentDictionary<string, bool> _warm = new(StringComparer.Ordinal);
 
     private ClosedLeader? _closedLeader;
+    private bool _isReopened;
+    private bool _mayLeaderReopen;
+
+    /// <summary>All members are reopening their logs, and their ports stay open meanwhile. So this one asks for votes
+    /// now, and once more when a leader closes its connection. The pre-vote protects a leader that lives.</summary>
+    internal void ExpectElection()
+    {
+        Volatile.Write(ref _mayLeaderReopen, true);
+        Volatile.Write(ref _isReopened, true);
+        _standingChanged.Raise();
+    }
 
     private void OnClosed(string member)
     {
@@ -45,15 +56,17 @@ public sealed partial class DotNextLog
 
     private async Task<bool> HasLeaderEndedAsync()
     {
+        if (Interlocked.Exchange(ref _isReopened, false) && !IsOnlyMember && _engine!.Leader is null)
+            return true;
         if (Interlocked.Exchange(ref _closedLeader, null) is not { } closed)
             return false;
         await Task.Delay(ClosingTime, _stop.Token);
-        var isRefused = await IsRefusedAsync(closed.EndPoint);
+        var hasEnded = Interlocked.Exchange(ref _mayLeaderReopen, false) || await IsRefusedAsync(closed.EndPoint);
         if (!closed.EndPoint.Equals(_engine!.Leader?.EndPoint))
             return false;
-        if (!isRefused && closed.ProbesLeft > 1)
+        if (!hasEnded && closed.ProbesLeft > 1)
             Interlocked.CompareExchange(ref _closedLeader, closed with { ProbesLeft = closed.ProbesLeft - 1 }, null);
-        return isRefused;
+        return hasEnded;
     }
 
     private async Task<bool> IsRefusedAsync(IPEndPoint member)

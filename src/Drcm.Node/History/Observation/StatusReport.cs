@@ -31,7 +31,7 @@ internal static class StatusReport
         {
             Version = ProductVersion.Text,
             ShortVersion = ProductVersion.Short,
-            StartTiming = identity.Places.Timing,
+            LogTiming = (seen.State.Level >= FeatureLevel.Fifth ? definition : identity.Places).Timing,
             Term = leadership.Term,
             LeaderChanges = leaderChanges,
             SpoolDir = identity.Local.SpoolDir,

@@ -296,7 +296,7 @@ public static class DefinitionChanges
             yield return $"~ stop budget {Ms(from.Timing.StopBudget)} -> {Ms(to.Timing.StopBudget)}";
         if (from.Timing.ElectionTimeout != to.Timing.ElectionTimeout)
             yield return $"~ election timeout {Ms(from.Timing.ElectionTimeout)} -> {Ms(to.Timing.ElectionTimeout)}: "
-                + "from the next start of each drcmd on";
+                + "the leader is elected again";
         if (from.Timing.InitDead != to.Timing.InitDead)
             yield return $"~ initdead {Ms(from.Timing.InitDead)} -> {Ms(to.Timing.InitDead)}";
     }

@@ -22,7 +22,8 @@ public sealed record RoundTrip(TimeSpan Time)
     /// <summary>Whether the log cannot connect at all. Its handshake takes two round trips.</summary>
     public bool IsTooLong(TimingDefinition timing) => Time * 2 >= timing.LeaderlessMax * HandshakePart;
 
-    /// <param name="timing">That of the configuration. If it fits, a daemon still elects by an earlier one.</param>
+    /// <param name="timing">That of the configuration. If it fits, a daemon still elects by an earlier one, as
+    /// it does below feature level 5.</param>
     public string Remedy(TimingDefinition timing)
     {
         var needed = Time * AdvisedInDeadAfter;
@@ -32,6 +33,6 @@ public sealed record RoundTrip(TimeSpan Time)
         var isDerived = timing.ElectionTimeout == TimingRules.DefaultElectionTimeout(timing.DeadAfter);
         if (!isDerived && timing.ElectionTimeout < needed / 2)
             keys.Add($"election_timeout_ms = {(long)Math.Ceiling(needed.TotalMilliseconds / 2)}");
-        return Fits(timing) || keys.Count == 0 ? Renew : $"set {string.Join(" and ", keys)}, then {Renew}";
+        return Fits(timing) || keys.Count == 0 ? Renew : $"set {string.Join(" and ", keys)}";
     }
 }

@@ -17,7 +17,7 @@ public sealed class DefinitionChangesTests
     [InlineData(
         "election_timeout_ms = 500",
         "election_timeout_ms = 600",
-        "~ election timeout 500 ms -> 600 ms: from the next start of each drcmd on"
+        "~ election timeout 500 ms -> 600 ms: the leader is elected again"
     )]
     [InlineData(
         "lease_ms = 900\nstop_budget_ms = 400",

@@ -11,8 +11,8 @@ public sealed partial class HealthTests
 {
     [Theory]
     [InlineData(75, true, false, "run /usr/lib/drcm/renew")]
-    [InlineData(100, false, false, "set dead_node_count = 24, then")]
-    [InlineData(250, false, true, "set dead_node_count = 60, then")]
+    [InlineData(100, false, false, "set dead_node_count = 24")]
+    [InlineData(250, false, true, "set dead_node_count = 60")]
     public void RoundTrip_DefaultTiming_NamesTheCountThatFits(int time, bool fits, bool isTooLong, string remedy)
     {
         var file = new NewNode("n1", "h1", "10.0.0.1", IsWitness: false).FirstFile();

@@ -87,11 +87,8 @@ internal static class ClusterKeys
             ),
             d => d.Timing.ElectionTimeout,
             (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
-            "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value. If you change "
-                + "keep_alive_interval_ms or dead_node_count, the default is recalculated at the next "
-                + "restart of drcmd.",
-            "election_timeout_ms = 750",
-            change: KeyChange.Restart
+            "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value.",
+            "election_timeout_ms = 750"
         ),
         Key(
             "initdead",

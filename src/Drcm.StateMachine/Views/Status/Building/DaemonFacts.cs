@@ -10,8 +10,8 @@ public sealed record DaemonFacts(NodeId Self, ClusterDefinition Definition, Date
     /// <summary>The version as keep-alives carry it.</summary>
     public string ShortVersion { get; init; } = "";
 
-    /// <summary>The timing at the daemon's start, which its elections use; null: they have no time limits.</summary>
-    public TimingDefinition? StartTiming { get; init; }
+    /// <summary>The timing that the daemon's elections use; null: they have no time limits.</summary>
+    public TimingDefinition? LogTiming { get; init; }
 
     public long Term { get; init; }
 

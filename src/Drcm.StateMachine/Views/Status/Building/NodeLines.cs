@@ -45,7 +45,7 @@ internal static class NodeLines
             return line;
         line = line with { RoundTripMs = Milliseconds(time) };
         var (trip, timing) = (new RoundTrip(time), daemon.Definition.Timing);
-        return daemon.StartTiming is { } used && !(trip.Fits(used) && trip.Fits(timing))
+        return daemon.LogTiming is { } used && !(trip.Fits(used) && trip.Fits(timing))
             ? line with
             {
                 RoundTripRemedy = trip.Remedy(timing),
