@@ -89,6 +89,7 @@ internal static class DrcmCommand
             DrillCommand.Create(),
             EventsCommand.Create(),
             LogCommand.CreateAudit(),
+            TimingCommand.Create(),
             ReportCommand.Create(),
             NodeCommand.Create(),
             CommandAction.Family(

@@ -85,6 +85,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("cm.cfg", parts.OwnFile.RunAsync(ReadOwnFile, _stopping.Token)));
         _pumps.Add(WatchAsync("the databases", parts.Databases.Failed.WaitAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the election times", parts.Elections.RunAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("the history of pauses", parts.Timing.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the key rotation", parts.Rotator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replication", parts.Replicator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the data that are set aside", parts.SetAside.RunAsync(_stopping.Token)));
@@ -345,6 +346,7 @@ internal sealed record DaemonParts(
     NodeLoop Loop,
     ControlServer Control,
     ElectionTiming Elections,
+    Service.Commands.TimingHandler Timing,
     KeyRotator Rotator,
     GuardLink Guard,
     GuardSupervisor Watch,

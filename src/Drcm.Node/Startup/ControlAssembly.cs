@@ -73,6 +73,18 @@ internal sealed class ControlAssembly
         );
     }
 
+    public void AddTiming(TimingHandler timing) =>
+        Routes.Add<TimingRequest>(
+            async (_, request, stop) =>
+                await timing.AdviseAsync(request.Since, stop) is { } advice
+                    ? new ControlAnswer(Timing: advice)
+                    : ControlAnswer.Refused(
+                        "this node has not read the configuration of the cluster yet",
+                        "see drcm status, then try again",
+                        ControlRoutes.Unavailable
+                    )
+        );
+
     public void AddKeys(KeyRotator rotator)
     {
         Routes.Add<RotateKeyRequest>((_, _, stop) => KeyAsync(rotator, "rotate", stop));

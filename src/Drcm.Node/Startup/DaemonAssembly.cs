@@ -49,6 +49,7 @@ internal static class DaemonAssembly
             loop,
             control,
             new ElectionTiming(loop, log, spool.Edited?.After),
+            service.Timing,
             service.Rotator,
             protection.Guard,
             service.Watch,

@@ -15,6 +15,7 @@ using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Scraping;
 using Drcm.Node.Service.SetAside;
 using Drcm.Node.Service.Support;
+using Drcm.Node.Spool.Storage;
 using Drcm.Node.Startup.Postgres;
 using Drcm.StateMachine.Views.Protocol;
 using Microsoft.Extensions.Logging;
@@ -48,6 +49,8 @@ internal sealed class ServiceAssembly
         core.Compaction.BeforeCompaction = Audit.ReachAsync;
         _forecasts = new ForecastHandler(identity.Id.Value, log, log.Requests, loop, auditFile);
         SetAside = SetAsideAssembly.Keeper(identity.Id, resources.Safety, loop, commands);
+        var pauses = new PauseHistory(local.SpoolDir, identity.Id.Value);
+        Timing = new TimingHandler(identity.Id, loop, log.Requests, pauses);
         _view = new NodeView(
             identity,
             loop,
@@ -59,6 +62,7 @@ internal sealed class ServiceAssembly
             core.Agents,
             _forecasts,
             new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System),
+            pauses,
             SetAside
         );
         DoorAssembly.Assemble(identity, log, loop, _view.Removed);
@@ -79,6 +83,8 @@ internal sealed class ServiceAssembly
 
     public GuardSupervisor Watch { get; }
 
+    public TimingHandler Timing { get; }
+
     public AuditWriter Audit { get; }
 
     public SetAsideKeeper SetAside { get; }
@@ -95,6 +101,7 @@ internal sealed class ServiceAssembly
         var words = new ControlAssembly(identity, _loop, log, _commands);
         words.AddViews(_view, _forecasts);
         words.AddHistory(_node.Peers.History, Audit);
+        words.AddTiming(Timing);
         words.AddKeys(Rotator);
         var dismissal = new Dismissal(identity.Id, log, _loop, ring);
         words.AddDismissal(dismissal);

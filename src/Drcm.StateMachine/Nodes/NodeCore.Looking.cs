@@ -93,6 +93,9 @@ public partial class NodeCore
     /// <summary>Losses and round trips of keep-alives, for every other node that receives them.</summary>
     public ImmutableArray<LinkFigures> Links(TimeSpan now) => _lease.Links(now);
 
+    /// <inheritdoc cref="PauseMeter.Take"/>
+    public Pause? TakePause() => _lease.Pauses.Take();
+
     public NodeSnapshot SnapshotAt(TimeSpan now)
     {
         var heard = _lease.HeardReports(now);

@@ -42,6 +42,7 @@ internal sealed partial class NewHost(string config, bool isSure)
         "promises.spare",
         "incarnation.spare",
         "alerts.local",
+        "pauses",
         ConfigurationVersion.Folder,
         .. CopyRecords,
     ];

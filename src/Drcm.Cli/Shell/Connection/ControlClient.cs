@@ -52,6 +52,9 @@ internal sealed class ControlClient(string socketPath)
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) =>
         OneAsync(new StateRequest(), a => a.State, cancellationToken);
 
+    public Task<TimingAdvice> TimingAsync(DateTimeOffset? since, CancellationToken cancellationToken) =>
+        OneAsync(new TimingRequest(since), a => a.Timing, cancellationToken);
+
     /// <summary>What a command would do. Nothing changes, whatever the release of the daemon.</summary>
     public Task<ForecastAnswer> ForecastAsync(ControlRequest request, CancellationToken cancellationToken) =>
         OneAsync(new ForecastRequest(request), a => a.Forecast, cancellationToken);

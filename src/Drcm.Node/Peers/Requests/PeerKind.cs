@@ -55,6 +55,9 @@ internal static class PeerKind
     /// <summary>A check of the node's host, for <c>drcmd ready</c>.</summary>
     public const byte HostCheck = 41;
 
+    /// <summary>The pauses that the node has measured, for <c>drcm timing</c>.</summary>
+    public const byte Pauses = 43;
+
     /// <summary>Lifts DRBD's mark from the named resource. The answer is a line for the operator, or empty.</summary>
     public const byte DiskMark = 45;
 

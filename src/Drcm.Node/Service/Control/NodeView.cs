@@ -9,6 +9,7 @@ using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.SetAside;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Keys;
+using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
@@ -33,6 +34,7 @@ internal sealed class NodeView(
     FenceAgents agents,
     ForecastHandler forecasts,
     ReportGenerator reports,
+    PauseHistory pauses,
     SetAsideKeeper aside
 ) : INodeView
 {
@@ -60,6 +62,7 @@ internal sealed class NodeView(
         );
         var (flapping, conflictAt) = history.LastHour(status.At);
         var tries = seen.Fencing.IsEmpty ? ReportedFencing(seen.State, status.At) : seen.Fencing;
+        var paused = pauses.All.ToLookup(pause => pause.Node, StringComparer.Ordinal);
         var rotation = seen.State.KeyRotation;
         return Removed.AddTo(
             status with
@@ -70,6 +73,7 @@ internal sealed class NodeView(
                         n with
                         {
                             Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs),
+                            NearMiss = NearMiss.Of(paused[n.Name], seen.State, seen.Lease, status.At),
                         }
                     ),
                 ],

@@ -7,7 +7,7 @@ namespace Drcm.StateMachine.Leases.Guarding;
 public static class LongerLease
 {
     /// <summary>With a shorter D, the daemon would have too little time to confirm the end of its lease.</summary>
-    private static readonly TimeSpan DeadAfterMin = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan DeadAfterMin = TimeSpan.FromSeconds(1);
 
     /// <summary>Eight ninths of D for L, and a twentieth for S. The deadline is then a twelfth of D before D: the
     /// kernel's timers are that much slower while chrony corrects the clock at its highest rate.</summary>

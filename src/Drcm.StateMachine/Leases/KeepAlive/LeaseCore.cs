@@ -40,8 +40,9 @@ public class LeaseCore
         _voter = voter;
         _lease = lease;
         _messages = new OwnMessages(view, voter);
-        _rounds = new Rounds(view, voter, _messages, now);
+        _rounds = new Rounds(view, voter, _messages, now, NoticeRenewal);
         _discarding = new Discarding(view, lease, _messages);
+        Pauses = new PauseMeter(view);
         _lastTick = now;
     }
 
@@ -74,6 +75,7 @@ public class LeaseCore
     {
         var (before, wasVoter) = (View.Own, View.IsVoter);
         View.Follow(now, state);
+        Pauses.Follow(now);
         var (own, isNewVoter) = (View.Own, View.IsVoter && !wasVoter);
         if (isNewVoter)
             _voter.RestartCounts(now);
@@ -106,6 +108,7 @@ public class LeaseCore
         peer.VoiceAt = now;
         if (!Admit(now, peer, m, o))
             return;
+        Pauses.Hear(now, peer, m);
         switch (m)
         {
             case KeepAliveMessage keepAlive:
@@ -128,7 +131,10 @@ public class LeaseCore
             return false;
         }
         if (m.FromIncarnation != peer.Incarnation)
+        {
             peer.Meet(now, m.FromIncarnation);
+            Pauses.Meet(now);
+        }
         if (peer.Window.TryAdmit(m.Sequence))
             return true;
         Counters.Replayed++;
@@ -244,6 +250,7 @@ public class LeaseCore
                 Counters.AcknowledgementsHeard++;
                 peer.NoteFollowed(sent.At);
                 _lease.Extend(peer, sent);
+                NoticeRenewal(now);
                 break;
             case AnswerKind.Introduced:
                 _rounds.AskAgain(now, peer, o);
@@ -258,6 +265,8 @@ public class LeaseCore
                 break;
         }
     }
+
+    private void NoticeRenewal(TimeSpan now) => Pauses.Renew(now, _lease.AcknowledgedByMajority);
 
     /// <summary>Handles the report in a witness's answer like a keep-alive that needs no acknowledgement.</summary>
     private void HearWitness(TimeSpan now, Peer peer, AnswerMessage m, NodeReport report, LeaseOutputs o)
@@ -346,6 +355,8 @@ public class LeaseCore
     }
 
     public LeaseCounters Counters => View.Counters;
+
+    internal PauseMeter Pauses { get; }
 
     /// <summary>The data that these rules use, for the other cores of the node.</summary>
     internal LeaseView View { get; }

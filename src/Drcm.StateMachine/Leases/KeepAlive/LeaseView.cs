@@ -138,11 +138,13 @@ internal sealed class LeaseView
 
     /// <summary>The time between two rounds of a node that is no witness, while all voters answer. A pair that may
     /// continue alone counts silence in single intervals.</summary>
-    public TimeSpan CalmPace =>
-        Timing.KeepAliveInterval
+    public TimeSpan CalmPace => CalmPaceOf(State, _common);
+
+    public static TimeSpan CalmPaceOf(ClusterState state, TimingDefinition timing) =>
+        timing.KeepAliveInterval
         * (
-            State.Pair is null
-                ? Math.Clamp((int)(_common.Lease / PacesInLease / Timing.KeepAliveInterval), 1, CalmIntervals)
+            state.Pair is null
+                ? Math.Clamp((int)(timing.Lease / PacesInLease / timing.KeepAliveInterval), 1, CalmIntervals)
                 : 1
         );
 

@@ -32,7 +32,7 @@ internal class OwnLease(LeaseView view)
 
     /// <summary>The latest send time for which a majority has acknowledged that keep-alive or a later one; null:
     /// none.</summary>
-    private TimeSpan? AcknowledgedByMajority
+    public TimeSpan? AcknowledgedByMajority
     {
         get
         {

@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Leases.KeepAlive;
 
 /// <summary>Decides when keep-alives are sent, and to which nodes. Each wake-up of an idle node costs processor time,
 /// so all nodes send at the same moments, and a witness receives fewer messages.</summary>
-internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, TimeSpan start)
+/// <param name="voted">Called after this node has voted for itself, which renews the lease of a single voter.</param>
+internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, TimeSpan start, Action<TimeSpan> voted)
 {
     private TimeSpan _next = start;
     private TimeSpan _last = TimeSpan.MinValue;
@@ -59,6 +60,7 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
                 messages.SendKeepAlive(now, peer, report, o);
         }
         voter.AcknowledgeOneself(now, report, o);
+        voted(now);
     }
 
     /// <summary>Called after this node has answered a keep-alive of the peer. Sends what is nearly due together with

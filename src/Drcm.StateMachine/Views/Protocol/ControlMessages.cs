@@ -44,7 +44,8 @@ public sealed record ControlAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] PostgresPlan? Postgres = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DiskHost? Disk = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Invitation? Invitation = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TimingAdvice? Timing = null
 )
 {
     public static ControlAnswer End { get; } = new(Done: true);
@@ -160,6 +161,7 @@ internal sealed class WordOf<T>()
 [JsonSerializable(typeof(DatabaseLine))]
 [JsonSerializable(typeof(SetAsideLine))]
 [JsonSerializable(typeof(PingAnswer))]
+[JsonSerializable(typeof(TimingAdvice))]
 [JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(CommandAnswer))]
 [JsonSerializable(typeof(WaitedAnswer))]

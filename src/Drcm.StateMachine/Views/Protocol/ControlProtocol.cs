@@ -25,6 +25,8 @@ public static partial class ControlProtocol
 
     public const string Ping = "ping";
 
+    public const string Timing = "timing";
+
     public const string VersionCommand = "version";
 
     public const string RotateKey = "rotate_key";

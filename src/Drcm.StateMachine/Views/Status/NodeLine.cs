@@ -88,6 +88,10 @@ public sealed record NodeLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? SilentMs { get; init; }
 
+    /// <summary>The node's worst near miss that the answering node has measured; null: none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NearMiss? NearMiss { get; init; }
+
     /// <summary>The trouble of its own that the node reports, even if the log does not have it; null: none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trouble { get; init; }

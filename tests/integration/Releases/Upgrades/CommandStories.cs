@@ -22,6 +22,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 0, "version"),
         (1, 0, "ping"),
         (1, 0, "ping --json"),
+        (5, 0, "timing"),
         (1, 0, "status"),
         (1, 0, "status --check"),
         (1, 0, "status --json"),

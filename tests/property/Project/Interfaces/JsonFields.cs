@@ -108,6 +108,7 @@ internal static class JsonFields
         ("drcm resource start", ControlJson.Default.CommandAnswer),
         ("drcm resource restart", ControlJson.Default.CommandAnswer),
         ("drcm simulate", ControlJson.Default.ForecastAnswer),
+        ("drcm timing", ControlJson.Default.TimingAdvice),
         ("drcm status: --state", ControlJson.Default.StateFile),
         ("drcm status", ControlJson.Default.ClusterStatus),
         ("drcm sync run", ControlJson.Default.SyncLine),

@@ -33,6 +33,7 @@ public sealed class RequestBytesTests
     [
         (new StatusRequest(), "status"),
         (new PingRequest(), "ping"),
+        (new TimingRequest(Now), "timing since=NOW"),
         (new VersionRequest(), "version"),
         (new StateRequest(), "state"),
         (new EventsRequest(), "events"),

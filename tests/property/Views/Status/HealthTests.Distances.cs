@@ -23,6 +23,16 @@ public sealed partial class HealthTests
         Assert.StartsWith(remedy, trip.Remedy(timing), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Of_NearMiss_IsOnlyANote()
+    {
+        var nodes = Good.Nodes.Select(n => n with { NearMiss = new(default, 900, 700) });
+        var health = Health.Of(Good with { Nodes = [.. nodes] });
+
+        Assert.Equal((HealthLevel.Good, "near-miss"), (health.Level, health.Findings[^1].Code));
+        Assert.Empty(health.Incidents);
+    }
+
     [Theory]
     [InlineData(2, false, HealthLevel.Good)]
     [InlineData(2, true, HealthLevel.Degraded)]

@@ -53,6 +53,7 @@ public static partial class RequestCodec
                 wire.Type,
                 wire.Words
             ),
+            ControlProtocol.Timing => new TimingRequest(wire.Since),
             ControlProtocol.Why => new WhyRequest(wire.Name, wire.At),
             ControlProtocol.AuditReport => new AuditReportRequest(wire.Words),
             ControlProtocol.AuditVerify => new AuditVerifyRequest(),

@@ -44,6 +44,7 @@ public static partial class RequestCodec
                 Type = r.Type,
                 Words = r.GroupMembers,
             },
+            TimingRequest r => wire with { Since = r.Since },
             WhyRequest r => wire with { Name = r.Subject, At = r.At },
             AuditReportRequest r => wire with { Words = r.Arguments },
             ForecastRequest r => Encode(r.Change) with { Command = r.Command, Type = r.Change.Command },

@@ -135,5 +135,6 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             .. WishFindings.Of(status),
             .. RiskFindings.Of(status),
             .. SetAsideFindings.Of(status),
+            .. PauseFindings.Of(status),
         ];
 }
