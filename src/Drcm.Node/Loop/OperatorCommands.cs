@@ -100,6 +100,7 @@ internal static class OperatorCommands
             DatabaseRestoredRequest r => Accept(
                 new UseRestoredCopy(r.Nickname, new NodeId(r.Node), r.ReplicaName, r.WalEnd, r.Source)
             ),
+            DatabaseRehearsedRequest r => Accept(r.Report),
             DatabaseUpgradedRequest r => ReadUpgraded(r),
             JobStopRequest r => WithJob(WithEnd(ReadSwitch(r.Slot, SwitchKind.Stop), r.End), r.Job),
             JobStartRequest r => WithJob(ReadSwitch(r.Slot, SwitchKind.Start), r.Job),

@@ -185,6 +185,11 @@ public sealed record ReportDisk(DiskNews News, string Disk, NodeId Node, SlotId 
 /// <summary>A node reports that it has deleted former data of a replicated database.</summary>
 public sealed record ReportDeletion(string Database, NodeId Node, string Folder) : Command;
 
+/// <summary>The result of a restore that a node has rehearsed.</summary>
+/// <param name="Detail">What was restored, or why that has failed.</param>
+public sealed record ReportRehearsal(string Database, NodeId Node, bool HasPassed, int Seconds, string Detail)
+    : Command;
+
 /// <summary>A node reports that its copy of a replicated database has a history of its own.</summary>
 /// <param name="Why">What follows "the copy" in a sentence.</param>
 public sealed record ReportStrayCopy(string Database, NodeId Node, string Why) : Command;

@@ -64,6 +64,14 @@ public sealed record DatabaseWithdrawn(string Database, LogIndex After)
 public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Folder)
     : ClusterEvent(ReplicaEventTypes.DatabaseDataDeleted);
 
+/// <summary>The node has restored a backup as a test, and has found its databases usable.</summary>
+public sealed record DatabaseRehearsed(string Database, NodeId Node, int Seconds)
+    : ClusterEvent(ReplicaEventTypes.DatabaseRehearsed);
+
+/// <summary>The node has tried to restore a backup as a test, and has failed.</summary>
+public sealed record DatabaseRehearsalFailed(string Database, NodeId Node, int Seconds)
+    : ClusterEvent(ReplicaEventTypes.DatabaseRehearsalFailed);
+
 /// <summary>The copy of a node has a history of its own, and counts for nothing (rule 9). Changes no state.</summary>
 public sealed record DatabaseCopySetAside(string Database, NodeId Node)
     : ClusterEvent(ReplicaEventTypes.DatabaseCopySetAside);

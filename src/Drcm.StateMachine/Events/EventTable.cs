@@ -99,6 +99,8 @@ internal static class EventTable
         ReplicaEventTypes.DataSetAside,
         ReplicaEventTypes.DataRemoved,
         ReplicaEventTypes.DataReplaced,
+        ReplicaEventTypes.DatabaseRehearsed,
+        ReplicaEventTypes.DatabaseRehearsalFailed,
     ];
 
     private static readonly FrozenDictionary<string, EventType> ByName = All.ToFrozenDictionary(

@@ -158,6 +158,20 @@ internal static class ReplicaEventTypes
         FeatureLevel.Fourth
     );
 
+    public static readonly EventType DatabaseRehearsed = Of<DatabaseRehearsed>(
+        "database.rehearsed",
+        (ref f, e) => new(f.Name(e?.Database), f.Node(e?.Node), f.Number(e?.Seconds)),
+        (e, _) => EventAbout.Of(e.Database, e.Node) with { Detail = $"{e.Seconds} s" },
+        FeatureLevel.Fifth
+    );
+
+    public static readonly EventType DatabaseRehearsalFailed = Of<DatabaseRehearsalFailed>(
+        "database.rehearsal_failed",
+        (ref f, e) => new(f.Name(e?.Database), f.Node(e?.Node), f.Number(e?.Seconds)),
+        (e, _) => EventAbout.Of(e.Database, e.Node) with { Detail = $"{e.Seconds} s" },
+        FeatureLevel.Fifth
+    );
+
     public static readonly EventType DataSetAside = Of<DataSetAside>(
         "data.set_aside",
         (ref f, e) => new(f.Node(e?.Node), f.Part(e?.Data, SetAsideData.Fields)),

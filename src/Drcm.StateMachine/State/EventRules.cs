@@ -92,7 +92,7 @@ internal static class EventRules
             DatabaseStopped e => DatabaseRecords.Apply(state, e),
             DatabaseRestored e => DatabaseRecords.Apply(state, context, e),
             DatabaseStarted e => DatabaseRecords.Apply(state, context, e),
-            DatabaseDataDeleted or DatabaseCopySetAside => state,
+            DatabaseDataDeleted or DatabaseCopySetAside or DatabaseRehearsed or DatabaseRehearsalFailed => state,
             JoinInvited or JoinAdmitted or JoinRefused => state,
             DataSetAside e => SetAsideRecords.Added(state, e),
             DataRemoved e => SetAsideRecords.Removed(state, e),

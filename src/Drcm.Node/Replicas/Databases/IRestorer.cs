@@ -12,15 +12,18 @@ internal interface IRestorer
     /// <summary>The folder into which drcm restores backups.</summary>
     string OwnFolder { get; }
 
-    /// <summary>Whether <see cref="OwnFolder"/> has a complete restore to that time.</summary>
-    bool HasRestored(DateTimeOffset time);
+    /// <summary>The test of a restore, which has a folder of its own.</summary>
+    IRehearsal Rehearsal { get; }
+
+    /// <summary>Whether <see cref="OwnFolder"/> has a complete restore to that goal.</summary>
+    bool HasRestored(RestoreGoal goal);
 
     /// <summary>Chooses the backup, and checks that there is room for it. Changes nothing.</summary>
-    /// <param name="timeline">The timeline that the database was on at that time.</param>
-    Task<ChosenBackup> ChooseAsync(DateTimeOffset time, int timeline, CancellationToken cancellationToken);
+    Task<ChosenBackup> ChooseAsync(RestoreGoal goal, CancellationToken cancellationToken);
 
     /// <summary>On the primary: has the server archive the WAL of all its commits. Gives up after a timeout.</summary>
-    Task ArchiveAsync(CancellationToken cancellationToken);
+    /// <param name="point">The name of a restore point to set after these commits; null: none.</param>
+    Task ArchiveAsync(string? point, CancellationToken cancellationToken);
 
     /// <summary>Restores the backup into <see cref="OwnFolder"/>, in place of its content.</summary>
     Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken);
@@ -28,21 +31,43 @@ internal interface IRestorer
     /// <summary>Throws if the folder cannot replace the live data. Changes nothing.</summary>
     Task CheckAsync(string folder, CancellationToken cancellationToken);
 
-    /// <summary>Runs a server on the folder that only this host can read, and replays its WAL.</summary>
+    /// <summary>Runs a server on the folder that only this host can read, replays its WAL, and checks each database.
+    /// If the goal's target is within the drop of a database, it restores again, to before that drop.</summary>
     /// <param name="say">Receives the progress.</param>
-    /// <returns>Sentences for the operator: what the folder contains, and how to inspect it.</returns>
-    Task<ImmutableArray<string>> OpenAsync(string folder, Func<string, Task> say, CancellationToken cancellationToken);
+    Task<OpenedData> OpenAsync(
+        string folder,
+        RestoreGoal goal,
+        Func<string, Task> say,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Stops the folder's server, on a timeline above <paramref name="highest"/>. The folder replaces the live
     /// data as soon as the cluster log names it.</summary>
     /// <returns>The copy name of the restored data, and the end of their WAL.</returns>
-    Task<(string Copy, WalEnd End)> FinishAsync(string folder, int highest, CancellationToken cancellationToken);
+    Task<(string Copy, WalEnd End)> FinishAsync(
+        string folder,
+        RestoreGoal goal,
+        int highest,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Ends the server of the folder, and deletes the folder if drcm has restored it.</summary>
     Task DiscardAsync(string folder);
 }
 
-/// <summary>The backup from which a restore starts, and the recovery target.</summary>
-/// <param name="Label">The backup's name in the repository.</param>
-/// <param name="Time">The time up to which WAL is replayed, on the way to <paramref name="Timeline"/>.</param>
-internal sealed record ChosenBackup(string Label, long Bytes, DateTimeOffset Time, int Timeline);
+/// <summary>A restore that only tests the backups. It throws as <see cref="IRestorer"/> does.</summary>
+internal interface IRehearsal
+{
+    string Folder { get; }
+
+    /// <inheritdoc cref="IRestorer.ChooseAsync"/>
+    Task<ChosenBackup> ChooseAsync(RestoreGoal goal, CancellationToken cancellationToken);
+
+    /// <summary>Restores, replays and checks. It deletes the folder however it ends.</summary>
+    /// <returns>See <see cref="OpenedData.Findings"/>.</returns>
+    Task<ImmutableArray<string>> RunAsync(
+        ChosenBackup backup,
+        Func<string, Task> say,
+        CancellationToken cancellationToken
+    );
+}

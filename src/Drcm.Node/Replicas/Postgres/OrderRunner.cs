@@ -155,6 +155,7 @@ internal sealed class OrderRunner
             .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, hbaProblem),
             .. await _upkeep.RunAsync(order, session, cancellationToken),
         ]);
+        new RestoreRehearsal(_context).RemoveLeftovers();
         await _upkeep.SetAsideUnusedRestoresAsync(cancellationToken);
     }
 

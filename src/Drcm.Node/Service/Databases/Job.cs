@@ -71,6 +71,9 @@ internal sealed class Job(
 
     public JobMark Mark => mark;
 
+    /// <inheritdoc cref="JobStepRequest.Rehearsal"/>
+    public string? Rehearsal { get; set; }
+
     public ClusterState State => parts.Loop.State;
 
     /// <inheritdoc cref="OwnFile.InForce"/>
@@ -189,5 +192,6 @@ internal sealed class Job(
         }
     }
 
-    private JobStepRequest Question(NodeJobStep step) => new(_id, mark.Title, database.ToString(), step, 0);
+    private JobStepRequest Question(NodeJobStep step) =>
+        new(_id, mark.Title, database.ToString(), step, 0) { Rehearsal = Rehearsal };
 }

@@ -61,6 +61,7 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
     private static string? CommandWord(DatabaseJobRequest request) =>
         request switch
         {
+            RestoreRequest { Job: DatabaseJobs.Rehearse } => $"{DatabaseJobs.Restore} --rehearse",
             RestoreRequest => DatabaseJobs.Restore,
             UpgradeRequest => DatabaseJobs.Upgrade,
             _ => request.Job,

@@ -74,20 +74,23 @@ internal sealed class NodeJobSteps
             if (held is not null && held.Newest.Job != question.Job)
             {
                 var other = $"{held.Newest.Title} is under way, or its node has died in the last seconds";
-                if (held.IsInForce)
+                var givesWay =
+                    held.Newest.Rehearsal is not null && question is { Rehearsal: null, Step: NodeJobStep.Hold };
+                if (held.IsInForce && !givesWay)
                     return Task.FromResult(new JobStepAnswer(true, other));
                 held = null;
             }
             held ??= new Held(question, Task.FromResult(Done));
             if (question.Step is not (NodeJobStep.Hold or NodeJobStep.Release) && question != held.Newest)
-                held = new Held(question, Task.Run(() => RunAsync(copy, question.Step, question.Goal)));
+                held = new Held(question, Task.Run(() => RunAsync(copy, question)));
             _held[id] = held with { SeenAt = question.Step == NodeJobStep.Release ? null : Stopwatch.GetTimestamp() };
             return question.Step is NodeJobStep.Hold or NodeJobStep.Release ? Task.FromResult(Done) : held.Work;
         }
     }
 
-    private static async Task<JobStepAnswer> RunAsync(LocalReplica copy, NodeJobStep step, UpgradeGoal? goal)
+    private static async Task<JobStepAnswer> RunAsync(LocalReplica copy, JobStepRequest question)
     {
+        var (step, goal) = (question.Step, question.Goal);
         if (copy.IsPrimary && step is NodeJobStep.Restart or NodeJobStep.Replace)
             return new JobStepAnswer(true, "it has become the primary");
         try
@@ -103,7 +106,7 @@ internal sealed class NodeJobSteps
                     NodeJobStep.Restart => copy.RestartAsync(CancellationToken.None),
                     NodeJobStep.Replace => copy.ReplaceAsync(CancellationToken.None),
                     NodeJobStep.Flush => copy.FlushAsync(CancellationToken.None),
-                    NodeJobStep.Archive => copy.Restorer.ArchiveAsync(CancellationToken.None),
+                    NodeJobStep.Archive => copy.Restorer.ArchiveAsync(question.Rehearsal, CancellationToken.None),
                     NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
                     _ => Task.CompletedTask,
                 }
@@ -160,7 +163,13 @@ internal sealed record JobStepRequest(
     NodeJobStep Step,
     int Number,
     UpgradeGoal? Goal = null
-);
+)
+{
+    /// <summary>The restore point of a rehearsal, whose hold gives way to other jobs; null: it is no
+    /// rehearsal.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Rehearsal { get; init; }
+}
 
 /// <param name="Problem">Why the step has failed; null: it has not.</param>
 /// <param name="HasLowerLimit">See <see cref="IReplicaDriver.HasLowerLimit"/>; newer than the status.</param>

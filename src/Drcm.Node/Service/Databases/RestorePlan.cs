@@ -11,7 +11,6 @@ using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
-using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Node.Service.Databases;
 
@@ -28,7 +27,9 @@ internal sealed class RestorePlan : IJobPlan
     private readonly DatabaseState _database;
     private readonly DatabaseView _view;
     private readonly bool _staysStopped;
-    private ImmutableArray<string> _opened = [];
+    private readonly RestoreGoal _goal;
+    private readonly RehearsalSteps? _rehearsal;
+    private OpenedData _opened = new([], "");
     private (string Copy, WalEnd End) _finished;
 
     /// <exception cref="JobException">No restore can be done now.</exception>
@@ -37,10 +38,16 @@ internal sealed class RestorePlan : IJobPlan
     {
         (_job, _request, _slot, _self) = (job, request, job.SlotIn(status), status.Cluster.Node);
         (_database, _view) = Of(seen);
+        if (request.WhyWrong() is { } wrong)
+            throw Invalid(wrong);
+        var timeline = RestoredCopy.TimelineAt(_database, _view, request.Time ?? DateTimeOffset.MaxValue);
+        _goal = new RestoreGoal(request.Time, request.Options, timeline);
         _restorer = job.LocalReplica?.Restorer
             ?? throw Invalid($"{_self} has no copy of {job.Database}; run this on a node that has one");
         _primary = job.LineIn(status)?.Primary;
         _staysStopped = Stops.By(seen.State, _slot) is not null;
+        if (request.Job == DatabaseJobs.Rehearse)
+            _rehearsal = new RehearsalSteps(job, _restorer.Rehearsal, _goal, _primary);
         Nodes = [.. _view.Up.Select(node => node.Value)];
     }
 
@@ -48,7 +55,7 @@ internal sealed class RestorePlan : IJobPlan
 
     private string Folder => _request.Folder ?? _restorer.OwnFolder;
 
-    private string Source => _request.Time is { } time ? $"its data of {TimeText.Exact(time)}" : Folder;
+    private string Source => _goal.Target is { } target ? $"its data of {target}" : Folder;
 
     private string Command => _job.Database.Kind.Command($"restore {ShellWords.Quoted(_job.Database.Nickname)}");
 
@@ -64,8 +71,11 @@ internal sealed class RestorePlan : IJobPlan
             throw new JobException(RefusalCode.NotYet, why);
         if (Maintenance.Covers(_job.State, _job.Database, new NodeId(_self)))
             throw new JobException(RefusalCode.Maintenance, $"{_self} is in maintenance; see drcm maintenance off");
-        if (_request.Time is null == _request.Folder is null)
-            throw Invalid("name either a time or a folder");
+        if (_rehearsal is not null)
+        {
+            yield return await _rehearsal.StepAsync(_request.IsDryRun);
+            yield break;
+        }
         if (_database.Last.Node is var last && !_view.Up.Contains(last))
         {
             yield return new(
@@ -73,15 +83,15 @@ internal sealed class RestorePlan : IJobPlan
                 () => Task.CompletedTask
             );
         }
-        if (_request.Time is { } time && !_restorer.HasRestored(time))
+        if (_goal.Target is not null && !_restorer.HasRestored(_goal))
         {
-            foreach (var step in await RestoreAsync(time))
+            foreach (var step in await RestoreAsync())
                 yield return step;
         }
         else
             await _restorer.CheckAsync(Folder, _job.Stop);
         yield return new($"A server that only {_self} can read starts on {Folder}, and replays the WAL.", async () =>
-            _opened = await _restorer.OpenAsync(Folder, _job.SayAsync, _job.Stop)
+            _opened = await _restorer.OpenAsync(Folder, _goal, _job.SayAsync, _job.Stop)
         );
         if (_request.Job != DatabaseJobs.UseRestored)
             yield break;
@@ -98,15 +108,18 @@ internal sealed class RestorePlan : IJobPlan
         Task.FromResult<ImmutableArray<string>>(
             _request.Job switch
             {
+                DatabaseJobs.Rehearse => _rehearsal!.Result,
                 DatabaseJobs.Restore =>
                 [
-                    .. _opened,
+                    .. _opened.Findings,
+                    _opened.HowToInspect,
                     $"{_job.Database} is unchanged.",
-                    $"To replace it:        {Command} --from {Quoted}",
+                    $"To replace it:        {Command} --from {Quoted}{SkippedChecks}",
                     $"To end that server:   {Command} --discard{(_request.Folder is null ? "" : $" --from {Quoted}")}",
                 ],
                 DatabaseJobs.UseRestored =>
                 [
+                    .. _opened.Findings,
                     _staysStopped
                         ? $"Done. {_job.Database} stays stopped; drcm why {_job.Database} says how to start it."
                         : $"Done. {_self} is the primary of {_job.Database}, and the other nodes copy its data.",
@@ -117,6 +130,11 @@ internal sealed class RestorePlan : IJobPlan
         );
 
     private string Quoted => ShellWords.Quoted(Folder);
+
+    private string SkippedChecks =>
+        string.Concat(
+            (_goal.Options.Unchecked?.Split('\n') ?? []).Select(n => $" --skip-check {ShellWords.Quoted(n)}")
+        );
 
     private static JobException Invalid(string why) => new(RefusalCode.Invalid, why);
 
@@ -129,12 +147,11 @@ internal sealed class RestorePlan : IJobPlan
             : (database, DatabaseViews.Of(seen.State, seen.View, slot));
     }
 
-    private async Task<ImmutableArray<JobStep>> RestoreAsync(DateTimeOffset time)
+    private async Task<ImmutableArray<JobStep>> RestoreAsync()
     {
-        var backup = await _restorer.ChooseAsync(time, RestoredCopy.TimelineAt(_database, _view, time), _job.Stop);
+        var backup = await _restorer.ChooseAsync(_goal, _job.Stop);
         var restore = new JobStep(
-            $"The backup {backup.Label} ({Words.Size(backup.Bytes)}) is restored into {Folder}, "
-                + $"for {TimeText.Exact(time)}.",
+            $"The backup {backup.Name} ({Words.Size(backup.Bytes)}) is restored into {Folder}, for {_goal.Target}.",
             () => _restorer.RestoreAsync(backup, _job.Stop)
         );
         return _primary is { } primary
@@ -145,7 +162,7 @@ internal sealed class RestorePlan : IJobPlan
     private async Task FinishAsync()
     {
         var (database, view) = Of(await _job.SnapshotAsync());
-        _finished = await _restorer.FinishAsync(Folder, RestoredCopy.HighestTimeline(database, view), _job.Stop);
+        _finished = await _restorer.FinishAsync(Folder, _goal, RestoredCopy.HighestTimeline(database, view), _job.Stop);
     }
 
     private Task ReplaceAsync()

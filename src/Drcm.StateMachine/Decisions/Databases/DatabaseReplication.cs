@@ -34,6 +34,9 @@ internal sealed class DatabaseReplication : Replication
             case ReportStrayCopy c:
                 ReplicatedDatabases.Run(plan, c);
                 return true;
+            case ReportRehearsal c:
+                ReplicatedDatabases.Run(plan, c);
+                return true;
             case ReportDeletion c:
                 ReplicatedDatabases.Run(plan, c);
                 return true;

@@ -101,6 +101,25 @@ internal static class ReplicatedDatabases
         }
     }
 
+    public static void Run(Plan plan, ReportRehearsal command)
+    {
+        var (name, node, hasPassed, seconds, detail) = command;
+        if (plan.State.Level < FeatureLevel.Fifth)
+            plan.Refuse(Upgrade.NeedsAll);
+        else
+        {
+            plan.EmitAndAnswer(
+                hasPassed
+                    ? new DatabaseRehearsed(name, node, seconds)
+                    : new DatabaseRehearsalFailed(name, node, seconds),
+                Words.Clip(
+                    $"a rehearsed restore of {ResourceKinds.Database(name)} on {node} has "
+                        + $"{(hasPassed ? "passed" : "failed")} after {seconds} s: {detail}"
+                )
+            );
+        }
+    }
+
     public static void Run(Plan plan, ReportDeletion command)
     {
         if (plan.State.Level < FeatureLevel.Fourth)

@@ -145,6 +145,9 @@ public static partial class ControlProtocol
     /// <summary>Between nodes only: a node asks the leader to use the data that it has restored.</summary>
     public const string DatabaseRestored = "database_restored";
 
+    /// <summary>Between nodes only: a node reports the result of a rehearsed restore to the leader.</summary>
+    public const string DatabaseRehearsed = "database_rehearsed";
+
     /// <summary>Between nodes only: a node asks the leader to use upgraded data, with a file that names them.</summary>
     public const string DatabaseUpgraded = "database_upgraded";
 

@@ -17,6 +17,9 @@ public static class DatabaseJobs
     /// <summary>Ends the server of the folder in <c>file</c>, or deletes what drcm has restored.</summary>
     public const string DiscardRestored = "restore_discard";
 
+    /// <summary>Restores into a folder of its own, checks the data, deletes them, and records the result.</summary>
+    public const string Rehearse = "restore_rehearse";
+
     /// <summary>Upgrades to the major version in <c>name</c>.</summary>
     public const string Upgrade = "upgrade";
 

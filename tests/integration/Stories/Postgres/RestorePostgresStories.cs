@@ -31,6 +31,8 @@ public sealed class RestorePostgresStories : IDisposable
 
         var look = await ShopCluster.RunAsync(shop[3], $"! drcm postgres restore shop --to '{first}' </dev/null 2>&1");
         Assert.Contains("postgres:shop is unchanged", look, StringComparison.Ordinal);
+        await ShopCluster.RunAsync(shop[3], "drcm postgres restore shop --rehearse && test ! -e $PGDATA.rehearsal");
+        await shop.Hosts.UntilEventAsync(shop[1], "it is recorded", e => e.Event == "database.rehearsed", Test);
         Assert.Equal("1", await ShopCluster.RunAsync(shop[3], $"PGHOST={Restored} sql \"{Rows}\""));
         Assert.Equal("1 2 3", await RowsAsync(shop[2]));
 
@@ -67,6 +69,39 @@ public sealed class RestorePostgresStories : IDisposable
         }
 
         Assert.Empty(await shop.EventsAsync("database.stopped"));
+    }
+
+    [Full]
+    [Fact]
+    public async Task Rehearse_ARestoreToBeforeADropBegins_GivesWayAndTheDatabaseReturns()
+    {
+        await using var shop = await BeginAsync();
+        await ShopCluster.RunAsync(shop[2], "! drcm postgres restore shop --rehearse --backup none");
+        await shop.Hosts.UntilEventAsync(shop[1], "it is recorded", e => e.Event == "database.rehearsal_failed", Test);
+        await ShopCluster.RunAsync(shop[1], "sql 'create database crm'");
+        var time = await InsertAsync(shop[1], 1);
+        await ShopCluster.RunAsync(shop[1], "sql 'drop database crm'");
+
+        // The rehearsal cannot end by itself, because it reads a file of the backup from a silent pipe.
+        var said = await ShopCluster.RunAsync(
+            shop[2],
+            $"""
+            file={_repository.FullName}/backup/shop/latest/pg_data/PG_VERSION.lz4
+            mv $file $file.real
+            mkfifo -m 644 $file
+            drcm postgres restore shop --rehearse 2>&1 &
+            exec 9>$file
+            mv $file.real $file
+            drcm postgres restore shop --to '{time}' --yes
+            wait
+            test ! -e $PGDATA.rehearsal
+            """
+        );
+
+        Assert.Contains("the rehearsal has given way", said, StringComparison.Ordinal);
+        Assert.Contains("before the drop of the database crm", said, StringComparison.Ordinal);
+        Assert.Equal("1", await RowsAsync(shop[2]));
+        await ShopCluster.RunAsync(shop[2], "sql 'create database clone template crm'");
     }
 
     [Full]

@@ -135,6 +135,22 @@ public sealed class RequestBytesTests
         (new SwitchoverRequest("db", "n2"), "database_job resource='db' type='switchover' node='n2'"),
         (new SwitchoverRequest("db", null) { IsDryRun = true }, "database_job_plan resource='db' type='switchover'"),
         (new ServerJobRequest("db", "reinit", "n2"), "database_job resource='db' type='reinit' node='n2'"),
+        (
+            new RestoreRequest("db", "restore_rehearse", null, null)
+            {
+                Options = new() { Lsn = "0/1", Xid = "7", Point = "a=b", Backup = "F", Repository = "2" },
+            },
+            "database_job resource='db' type='restore_rehearse' "
+                + "words=['lsn=0/1','xid=7','point=a=b','backup=F','repo=2']"
+        ),
+        (
+            new RestoreRequest("db", "restore", null, null) { Options = new() { Unchecked = "a", IsInspected = true } },
+            "database_job resource='db' type='restore' words=['unchecked=a','inspected=yes']"
+        ),
+        (
+            new DatabaseRehearsedRequest(new("shop", new("n1"), true, 12, "good")),
+            "database_rehearsed name='shop' node='n1' type='passed' last=12 reason='good'"
+        ),
         (new RestoreRequest("db", "restore", Now, null), "database_job resource='db' type='restore' at=NOW"),
         (
             new RestoreRequest("db", "restore_use", null, "/a"),
@@ -233,7 +249,7 @@ public sealed class RequestBytesTests
         var pairs = Defaults
             .Split(' ')
             .Concat(words[1..])
-            .Select(word => word.Split('='))
+            .Select(word => word.Split('=', 2))
             .GroupBy(pair => pair[0], pair => pair[1], StringComparer.Ordinal)
             .Select(values => $"'{values.Key}':{Value(values.Last())}");
         return $"{{'protocol':1,'command':'{words[0]}',{string.Join(',', pairs)}}}".Replace('\'', '"');

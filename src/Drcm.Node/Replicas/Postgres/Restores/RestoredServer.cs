@@ -44,14 +44,15 @@ internal sealed class RestoredServer
         "recovery_target_time",
         "recovery_target_xid",
         "recovery_target_timeline",
+        "recovery_target_inclusive",
     ];
 
     private readonly DatabaseFiles _live;
     private readonly DatabaseServer _server;
 
-    public RestoredServer(DatabaseFiles live, string folder)
+    public RestoredServer(DatabaseFiles live, string folder, string logName = "restored")
     {
-        var log = $"{Path.ChangeExtension(live.Log, null)}.restored.log";
+        var log = $"{Path.ChangeExtension(live.Log, null)}.{logName}.log";
         Files = live with { Data = folder, Settings = Path.Combine(folder, "drcm.conf"), Log = log };
         (_live, _server) = (live, new DatabaseServer(Files) { EnvironmentOf = live });
     }
@@ -98,16 +99,18 @@ internal sealed class RestoredServer
             "update_process_title=on",
             "restart_after_crash=off",
             "cluster_name=restored",
-            "wal_keep_size=0",
+            // UnfinishedDrop reads the WAL just before the last checkpoint.
+            "wal_keep_size=64MB",
             .. Files.Version < FirstWithoutStatisticsFolder ? (string[])["stats_temp_directory=pg_stat_tmp"] : [],
         ];
 
     /// <summary>Takes what the restoring tool has set into drcm's own file, where it counts for this server
     /// only.</summary>
+    /// <param name="target">The settings that end the replay, if the tool has set none.</param>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public void Prepare(string note)
+    public void Prepare(string note, params string[] target)
     {
-        WriteSettings(note, PendingRecoverySettings());
+        WriteSettings(note, [.. PendingRecoverySettings(), .. target]);
         _server.WriteStandbySignal();
         Files.Owner.Do(() => File.Delete(RecoverySignal));
     }
@@ -183,12 +186,17 @@ internal sealed class RestoredServer
     public Task EndAsync() => _server.Running?.IsOwn(Files) == true ? _server.StopAtOnceAsync() : Task.CompletedTask;
 
     private static bool IsTarget(string line) =>
-        OverridingSettings.NameOf(line) is not ("restore_command" or "recovery_target_timeline");
+        OverridingSettings.NameOf(line)
+            is not ("restore_command" or "recovery_target_timeline" or "recovery_target_inclusive");
 
     private string WhyTargetNotReached(string? lastCommitTime) =>
-        "the archive has no commit after that time; "
-        + $"{(lastCommitTime is null ? "" : $"its newest one is of {lastCommitTime}; ")}"
-        + $"name an earlier time, or see in {Files.Log} whether a file is missing";
+        PendingRecoverySettings().Any(line => OverridingSettings.NameOf(line) == "recovery_target_time")
+            ? "the archive has no commit after that time; "
+                + $"{(lastCommitTime is null ? "" : $"its newest one is of {lastCommitTime}; ")}"
+                + $"name an earlier time, or see in {Files.Log} whether a file is missing"
+            : "the archived WAL after that backup ends without the target; "
+                + $"{(lastCommitTime is null ? "" : $"its newest commit is of {lastCommitTime}; ")}"
+                + $"see in {Files.Log} whether a file is missing, or name a backup before the target with --backup";
 
     /// <summary>Writes placeholder history files, so that PostgreSQL skips these timeline numbers.</summary>
     private void ReserveTimelines(IEnumerable<int> timelines)
@@ -216,7 +224,7 @@ internal sealed class RestoredServer
         [
             .. lines
                 .Where(line => needsRecovery && RecoverySettingNames.Contains(OverridingSettings.NameOf(line)))
-                .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal)),
+                .Where(line => line.Split('=', 2)[^1].Trim() != "''"),
         ];
     }
 

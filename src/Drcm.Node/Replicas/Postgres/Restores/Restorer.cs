@@ -5,6 +5,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.Node.Spool.Safety;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
 
@@ -12,12 +13,20 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>Runs the steps of a point-in-time restore in a folder beside the live data. Restores with pgBackRest, or
 /// takes what another tool has restored.</summary>
-internal sealed class Restorer(ReplicaContext context) : IRestorer
+/// <param name="ofRehearsal">The record of the folders of a rehearsal; null: this is a real restore.</param>
+internal sealed class Restorer(ReplicaContext context, OwnFolders? ofRehearsal = null) : IRestorer
 {
-    private const string FolderSuffix = "restored";
-
     /// <summary>The free space that a replay leaves to the database on each disk: four segments of WAL.</summary>
     private const long ReserveBytes = 64 << 20;
+
+    /// <summary>What a rehearsal leaves free beyond that, because nobody watches it.</summary>
+    private const long RehearsalReserveBytes = 256 << 20;
+
+    /// <summary>How often a restore goes back. The start of one drop may be within another one.</summary>
+    private const int StepsBackMax = 3;
+
+    /// <summary>In the note of restored data, it precedes the database whose drop the restore has avoided.</summary>
+    private const string BeforeDrop = "\tbefore the drop of ";
 
     /// <summary>An empty commit. The replay ends at the first commit after its target, so there has to be
     /// one.</summary>
@@ -33,47 +42,68 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
 
     public string OwnFolder => SiblingFolders.Of(_files, FolderSuffix);
 
+    public IRehearsal Rehearsal => new RestoreRehearsal(context);
+
+    private string FolderSuffix => ofRehearsal is null ? "restored" : "rehearsal";
+
+    private OwnFolders Folders => ofRehearsal ?? context.Folders;
+
+    private long ExtraBytes => ofRehearsal is null ? 0 : RehearsalReserveBytes;
+
     /// <summary>The time from which the status names restored data that are neither used nor discarded.</summary>
-    private DateTimeOffset RemindAt => context.Time.GetUtcNow() + DataSafety.RetiredAge;
+    private DateTimeOffset? RemindAt => ofRehearsal is null ? context.Time.GetUtcNow() + DataSafety.RetiredAge : null;
 
-    private bool HasCreatedFolder => context.Folders.All.Any(folder => folder.Path == OwnFolder);
+    private bool HasCreatedFolder => Folders.All.Any(folder => folder.Path == OwnFolder);
 
-    public bool HasRestored(DateTimeOffset time) => HasCreatedFolder && ServerOn(OwnFolder).Note == TargetNote(time);
+    /// <summary>Only a time always means the same data. A name or a position may have been used again since.</summary>
+    public bool HasRestored(RestoreGoal goal) =>
+        (goal.Time is not null || goal.Options.IsInspected)
+        && HasCreatedFolder
+        && ServerOn(OwnFolder).Note?.Split(BeforeDrop) is [var note, .. var drop]
+        && note == TargetNote(goal)
+        && (drop.Length == 0 || goal.Options.Unchecked is null || goal.Options.IsInspected);
 
-    /// <summary>Chooses the backup for a target time, and checks that this node can restore it.</summary>
-    public async Task<ChosenBackup> ChooseAsync(DateTimeOffset time, int timeline, CancellationToken cancellationToken)
+    /// <summary>Chooses the backup for a target, and checks that this node can restore it.</summary>
+    public async Task<ChosenBackup> ChooseAsync(RestoreGoal goal, CancellationToken cancellationToken)
     {
         if (!HasCreatedFolder && Path.Exists(OwnFolder))
             throw new DatabaseException($"drcm needs the name {OwnFolder}; move that folder away, or remove it");
         var repository = await PgBackRest.OfAsync(context, cancellationToken);
-        var backup = await repository.ChooseAsync(time, timeline, cancellationToken);
+        var backup = await repository.ChooseAsync(goal, cancellationToken);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
         var why = RestoredCheck.WhyNewer(_files, tablespaces.Select(space => space.Number))
             ?? RestoredCheck.WhyNotPlaced(_files, OwnFolder, facts: null)
-            ?? (HasCreatedFolder ? null : WhyNoRoom(backup, tablespaces));
+            ?? (HasCreatedFolder || new RestoreRehearsal(context).TakesRoom ? null : WhyNoRoom(backup, tablespaces));
         return why is null ? backup : throw new DatabaseException(why);
     }
 
     /// <summary>On the primary: switches to a new WAL file, and waits for the previous one to be archived.</summary>
-    public async Task ArchiveAsync(CancellationToken cancellationToken)
+    public async Task ArchiveAsync(string? point, CancellationToken cancellationToken)
     {
         await using var local = new LocalSession(_files);
         var session = await local.GetAsync(cancellationToken);
         _ = await session.AskAsync(EmptyCommit, cancellationToken);
+        if (point is not null)
+            _ = await session.AskAsync("select pg_create_restore_point($1)", cancellationToken, point);
         var file = await session.OneAsync("select pg_walfile_name(pg_switch_wal())", cancellationToken);
         var (queue, began) = (new ArchiveQueue(_files), context.Time.GetTimestamp());
         while (queue.Waits(file!) && context.Time.GetElapsedTime(began) < ArchiveTimeout)
             await Task.Delay(PollInterval, context.Time, cancellationToken);
     }
 
-    public async Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken)
+    public Task RestoreAsync(ChosenBackup backup, CancellationToken cancellationToken) =>
+        RestoreAsync(backup, TargetNote(backup.Goal), cancellationToken);
+
+    private async Task RestoreAsync(ChosenBackup backup, string note, CancellationToken cancellationToken)
     {
+        if (ofRehearsal is null)
+            await new RestoreRehearsal(context).UntilGoneAsync(cancellationToken);
         var repository = await PgBackRest.OfAsync(context, cancellationToken);
         await DiscardAsync(OwnFolder);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
         if (WhyNoRoom(backup, tablespaces) is { } why)
             throw new DatabaseException(why);
-        var folder = context.Folders.Make(OwnFolder, RemindAt);
+        var folder = Folders.Make(OwnFolder, RemindAt);
         try
         {
             await repository.RestoreAsync(
@@ -82,7 +112,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
                 CreateWalAndTablespaceFolders(folder, tablespaces),
                 cancellationToken
             );
-            ServerOn(folder).Prepare(TargetNote(backup.Time));
+            ServerOn(folder).Prepare(note, TargetSettings(backup.Goal));
         }
         catch (DatabaseException)
         {
@@ -104,51 +134,95 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
                 $"{_files.Data} has another database, which drcm leaves alone; restore on a node that has a copy"
             );
         }
+        if (ofRehearsal is null && ServerOn(folder).Files.Data == Rehearsal.Folder)
+            throw new DatabaseException($"{folder} is for rehearsals, which delete it; restore into another folder");
         var others = await context.OtherFolders(cancellationToken);
         if (RestoredCheck.WhyNot(_files, ServerOn(folder), others) is { } why)
             throw new DatabaseException(why);
     }
 
-    /// <summary>Replays the WAL in a temporary server, and returns instructions for inspecting the result.</summary>
-    public async Task<ImmutableArray<string>> OpenAsync(
+    public async Task<OpenedData> OpenAsync(
         string folder,
+        RestoreGoal goal,
         Func<string, Task> say,
         CancellationToken cancellationToken
     )
     {
-        await CheckAsync(folder, cancellationToken);
-        var server = ServerOn(folder);
-        try
+        var skipped = goal.Options.Unchecked?.Split('\n') ?? [];
+        for (var stepsBack = 0; ; stepsBack++)
         {
-            var lastCommitTime = await ReplayWhileDisksHaveRoomAsync(
-                server,
-                end => server.OpenAsync(say, end),
-                cancellationToken
-            );
-            var psql = $"psql -h {ShellWords.Quoted(server.Files.Data)} -p {_files.Port}";
-            return
-            [
-                lastCommitTime is null ? $"{folder} is open." : $"{folder} has the commits up to {lastCommitTime}.",
-                $"To look at its rows:  sudo -u {ShellWords.Quoted(_files.Owner.Name)} {psql}",
-            ];
+            await CheckAsync(folder, cancellationToken);
+            var server = ServerOn(folder);
+            try
+            {
+                var lastCommitTime = await ReplayWhileDisksHaveRoomAsync(
+                    server,
+                    end => server.OpenAsync(say, end),
+                    cancellationToken
+                );
+                var all = await RestoredDatabases.CheckAsync(server.Files, skipped, cancellationToken);
+                // One that cannot be saved comes first, and then the earliest drop.
+                if (all.Where(d => d.WhyUnusable is not null).MinBy(d => d.DropStart ?? 0) is not { } unusable)
+                    return Describe(server, lastCommitTime, all.Count, skipped);
+                if (unusable.DropStart is not { } start || goal.Target is null || stepsBack == StepsBackMax)
+                    throw Refusal(unusable);
+                await say(
+                    $"The replay has ended within the drop of the database {unusable.Name}. "
+                        + $"The restore begins again, and ends before that drop, at {WalText.Of(start)}."
+                );
+                var options = goal.Options with { Lsn = WalText.Of(start), Xid = null, Point = null };
+                var backup = await ChooseAsync(new RestoreGoal(null, options, goal.Timeline), cancellationToken);
+                var note = TargetNote(goal) + BeforeDrop + unusable.Name.ReplaceLineEndings(" ");
+                await RestoreAsync(backup, note, cancellationToken);
+            }
+            catch (DatabaseException)
+            {
+                await server.EndAsync();
+                throw;
+            }
         }
-        catch (DatabaseException)
-        {
-            await server.EndAsync();
-            throw;
-        }
+    }
+
+    private static DatabaseException Refusal(CheckedDatabase unusable) =>
+        new(
+            $"the restored database {unusable.Name} is unusable: {unusable.WhyUnusable}; "
+                + (
+                    unusable.DropStart is { } start
+                        ? $"restore only the WAL before {WalText.Of(start)}"
+                        : "try an earlier target or another backup"
+                )
+                + $", or accept that with --skip-check {ShellWords.Quoted(unusable.Name)}"
+        );
+
+    private OpenedData Describe(RestoredServer server, string? lastCommitTime, int databases, string[] skipped)
+    {
+        var folder = server.Files.Data;
+        List<string> findings = [];
+        if (server.Note?.Split(BeforeDrop, 2) is [_, var name])
+            findings.Add($"The restore has gone back to the last commit before the drop of the database {name}.");
+        findings.Add(
+            lastCommitTime is null
+                ? "The server has replayed no commit."
+                : $"The restored data have the commits up to {lastCommitTime}."
+        );
+        var except = skipped.Length == 0 ? "" : $" Not checked: {string.Join(", ", skipped)}.";
+        findings.Add($"{databases} databases have passed the check.{except}");
+        var psql = $"psql -h {ShellWords.Quoted(folder)} -p {_files.Port}";
+        return new([.. findings], $"To look at its rows:  sudo -u {ShellWords.Quoted(_files.Owner.Name)} {psql}");
     }
 
     /// <summary>Promotes and stops the temporary server, and records its data for the swap with the live
     /// data.</summary>
     public async Task<(string Copy, WalEnd End)> FinishAsync(
         string folder,
+        RestoreGoal goal,
         int highest,
         CancellationToken cancellationToken
     )
     {
         var server = ServerOn(folder);
-        var end = await server.FinishAsync(highest, await ArchivedTimelinesAsync(cancellationToken), cancellationToken);
+        var archived = await ArchivedTimelinesAsync(goal.Options.Repository, cancellationToken);
+        var end = await server.FinishAsync(highest, archived, cancellationToken);
         return (new RestoredExchange(context).Offer(server.Files.Data), end);
     }
 
@@ -160,7 +234,7 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
             await server.EndAsync();
         if (folder != OwnFolder || !HasCreatedFolder)
             return;
-        context.Folders.Remove(recorded => recorded.Path == folder);
+        Folders.Remove(recorded => recorded.Path == folder);
         if (HasCreatedFolder)
             throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
     }
@@ -193,16 +267,16 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
         return await replayTask;
     }
 
-    private static bool IsNearlyFull(string place) =>
-        BestEffort.Read(() => new DriveInfo(place).AvailableFreeSpace < ReserveBytes, false);
+    private bool IsNearlyFull(string place) =>
+        BestEffort.Read(() => new DriveInfo(place).AvailableFreeSpace < ReserveBytes + ExtraBytes, false);
 
     /// <summary>The timelines that the archive has.</summary>
     /// <returns>Null: another tool has the archive, or it does not answer.</returns>
-    private async Task<int[]?> ArchivedTimelinesAsync(CancellationToken cancellationToken)
+    private async Task<int[]?> ArchivedTimelinesAsync(string? only, CancellationToken cancellationToken)
     {
         try
         {
-            return await (await PgBackRest.OfAsync(context, cancellationToken)).TimelinesAsync(cancellationToken);
+            return await (await PgBackRest.OfAsync(context, cancellationToken)).TimelinesAsync(only, cancellationToken);
         }
         catch (DatabaseException)
         {
@@ -222,7 +296,8 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
                 .OfType<string>()
                 .Sum(tables => BestEffort.Read(() => UserFiles.BytesOf(new DirectoryInfo(tables)), 0));
         Tablespace[] sized = [.. tablespaces.Select(space => space with { Bytes = BytesOf(space) })];
-        return Tablespace.WhyNotCopied(sized, _files, Math.Max(backup.Bytes, sized.Sum(space => space.Bytes)));
+        var bytes = Math.Max(backup.Bytes, sized.Sum(space => space.Bytes));
+        return Tablespace.WhyNotCopied(sized, _files, bytes + ExtraBytes);
     }
 
     /// <summary>Gives the WAL and each tablespace a new folder on its disk.</summary>
@@ -237,13 +312,33 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
         ];
         if (WalDisk.Of(_files) is { } disk)
             parts = [.. parts, ("--link-map=pg_wal", disk.Beside(ending))];
-        parts = [.. parts.Select(part => part with { Path = context.Folders.Make(part.Path, RemindAt) })];
-        context.Folders.Record(folder, RemindAt, [.. parts.Select(part => part.Path)]);
+        parts = [.. parts.Select(part => part with { Path = Folders.Make(part.Path, RemindAt) })];
+        Folders.Record(folder, RemindAt, [.. parts.Select(part => part.Path)]);
         return [.. parts.Select(part => $"{part.Option}={part.Path}")];
     }
 
-    private static string TargetNote(DateTimeOffset time) =>
-        string.Create(CultureInfo.InvariantCulture, $"to {time.UtcDateTime:O}");
+    /// <summary>The lines of PostgreSQL's settings that end the replay at the target.</summary>
+    private static string[] TargetSettings(RestoreGoal goal)
+    {
+        var time = goal.Time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
+        var (kind, value) =
+            time is not null ? ("time", $"{time}+00")
+            : goal.Options.Lsn is { } lsn ? ("lsn", lsn)
+            : goal.Options.Xid is { } xid ? ("xid", xid)
+            : ("name", goal.Options.Point!);
+        return
+        [
+            $"recovery_target_{kind} = {PostgresSections.Quote(value)}",
+            $"recovery_target_inclusive = {(time is null ? "off" : "on")}",
+        ];
+    }
 
-    private RestoredServer ServerOn(string folder) => new(_files, FileFacts.RealPath(folder).TrimEnd('/'));
+    private static string TargetNote(RestoreGoal goal)
+    {
+        var target = goal.Time?.UtcDateTime.ToString("O", CultureInfo.InvariantCulture) ?? goal.Target;
+        return $"to {target} {goal.Options.Backup} {goal.Options.Repository}".TrimEnd();
+    }
+
+    private RestoredServer ServerOn(string folder) =>
+        new(_files, FileFacts.RealPath(folder).TrimEnd('/'), FolderSuffix);
 }

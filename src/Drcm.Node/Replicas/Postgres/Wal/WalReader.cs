@@ -27,6 +27,9 @@ internal sealed class WalReader : IDisposable
     private const int KindMask = 0xFFF0;
     private const int EndsSegment = 0x0040;
 
+    /// <summary>Enough for a record with the image of one page. A record may have a gigabyte.</summary>
+    private const int KeptBytesMax = 2 * PageBytes;
+
     private readonly DatabaseFiles _files;
     private readonly WalSegments _segments;
     private readonly byte[] _page = new byte[PageBytes];
@@ -37,6 +40,9 @@ internal sealed class WalReader : IDisposable
     private (SafeFileHandle File, WalEnd Segment)? _open;
     private long _pageAt = -1;
     private long _at;
+
+    /// <summary>Receives the record that is read, up to <see cref="KeptBytesMax"/>; null: nobody needs it.</summary>
+    private List<byte>? _record;
 
     private WalReader(DatabaseFiles files)
     {
@@ -69,6 +75,27 @@ internal sealed class WalReader : IDisposable
             return end != default
                 ? end
                 : throw new IOException($"{files.Wal} lacks the checkpoint at {WalText.Of(checkpoint)}");
+        }
+    }
+
+    /// <summary>The records before the one at <paramref name="position"/>, the newest first, as far as the files have
+    /// them. Long records are cut off.</summary>
+    /// <exception cref="IOException">The WAL cannot be read.</exception>
+    public static IEnumerable<(long Position, byte[] Bytes)> Before(DatabaseFiles files, long position)
+    {
+        List<byte> record = [];
+        using var reader = new WalReader(files);
+        reader._record = record;
+        for (var at = position; at > 0; record.Clear())
+        {
+            reader._at = at;
+            if (!(at % PageBytes != 0 ? reader.Load() : reader.Enter(isInRecord: false)) || !reader.ReadRecord(0))
+                yield break;
+            byte[] bytes = [.. record];
+            if (at < position)
+                yield return (at, bytes);
+            var previous = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(8));
+            at = previous < at ? previous : 0;
         }
     }
 
@@ -144,6 +171,8 @@ internal sealed class WalReader : IDisposable
             return [];
         var part = _page.AsSpan((int)(_at - _pageAt), (int)Math.Min(wanted, _pageAt + PageBytes - _at));
         _at += part.Length;
+        if (_record is { Count: < KeptBytesMax })
+            _record.AddRange((ReadOnlySpan<byte>)part);
         return part;
     }
 

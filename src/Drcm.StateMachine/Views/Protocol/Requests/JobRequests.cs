@@ -29,7 +29,33 @@ public sealed record ServerJobRequest(string? Database, string? Job, string? Nod
 /// <param name="Time">The time to restore to.</param>
 /// <param name="Folder">A data directory that is restored already.</param>
 public sealed record RestoreRequest(string? Database, string? Job, DateTimeOffset? Time, string? Folder)
-    : DatabaseJobRequest(Database, Job);
+    : DatabaseJobRequest(Database, Job)
+{
+    public RestoreOptions Options { get; init; } = new();
+
+    /// <summary>How many places to end the replay the request names.</summary>
+    public int Targets() => Options.Targets + (Time is null ? 0 : 1);
+
+    /// <summary>Why the options are wrong or do not go together; null: they are right.</summary>
+    public string? WhyWrong()
+    {
+        const string all = "--to, --to-lsn, --before-xid, --to-point";
+        var isDiscard = Job == DatabaseJobs.DiscardRestored;
+        if (Job == DatabaseJobs.Rehearse)
+            return Targets() > 1 || Folder is not null
+                ? $"--rehearse takes no --from, and at most one of {all}"
+                : Options.WhyWrong;
+        if (Targets() != (isDiscard || Folder is not null ? 0 : 1))
+            return $"restore needs one of {all}, --from, --discard and --rehearse";
+        return Targets() == 0 && (Options.Backup ?? Options.Repository) is not null
+            ? "--backup and --repo have no effect with --from or --discard; leave them out"
+            : Options.WhyWrong;
+    }
+}
+
+/// <summary>A job's request to the leader to record the result of a rehearsed restore.</summary>
+public sealed record DatabaseRehearsedRequest(ReportRehearsal Report)
+    : ControlRequest(ControlProtocol.DatabaseRehearsed);
 
 /// <summary>A request to upgrade a database, or to check whether that would work.</summary>
 public sealed record UpgradeRequest(string? Database, string? Job, string? MajorVersion)

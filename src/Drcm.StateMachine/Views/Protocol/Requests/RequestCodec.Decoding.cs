@@ -183,6 +183,7 @@ public static partial class RequestCodec
                 IncompleteRequest.NoJob
             ),
             ControlProtocol.DatabaseRestored => DecodeRestored(wire),
+            ControlProtocol.DatabaseRehearsed => DecodeRehearsed(wire),
             ControlProtocol.DatabaseUpgraded => DecodeUpgraded(wire),
             _ => null,
         };
@@ -191,12 +192,11 @@ public static partial class RequestCodec
         wire.Type switch
         {
             DatabaseJobs.Switchover => new SwitchoverRequest(wire.Resource, wire.Node),
-            DatabaseJobs.Restore or DatabaseJobs.UseRestored or DatabaseJobs.DiscardRestored => new RestoreRequest(
-                wire.Resource,
-                wire.Type,
-                wire.At,
-                wire.File
-            ),
+            DatabaseJobs.Restore or DatabaseJobs.UseRestored or DatabaseJobs.DiscardRestored or DatabaseJobs.Rehearse =>
+                new RestoreRequest(wire.Resource, wire.Type, wire.At, wire.File)
+                {
+                    Options = RestoreOptions.Of(wire.Words),
+                },
             DatabaseJobs.Upgrade or DatabaseJobs.CheckUpgrade => new UpgradeRequest(
                 wire.Resource,
                 wire.Type,
@@ -222,6 +222,11 @@ public static partial class RequestCodec
         wire is { Name: { } database, Node: { } node, Words: [var replica, var number, var source] }
         && int.TryParse(number, CultureInfo.InvariantCulture, out var timeline)
             ? new DatabaseRestoredRequest(database, node, replica, new WalEnd(timeline, wire.After), source)
+            : new IncompleteRequest(wire.Command, NoDatabase);
+
+    private static ControlRequest DecodeRehearsed(WireRequest wire) =>
+        wire is { Name: { } database, Node: { } node, Reason: { } detail, Last: >= 0 and int seconds }
+            ? new DatabaseRehearsedRequest(new(database, new(node), wire.Type == "passed", seconds, detail))
             : new IncompleteRequest(wire.Command, NoDatabase);
 
     private static ControlRequest DecodeUpgraded(WireRequest wire) =>

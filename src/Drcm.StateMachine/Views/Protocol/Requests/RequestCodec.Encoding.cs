@@ -162,7 +162,22 @@ public static partial class RequestCodec
         {
             SwitchoverRequest r => wire with { Resource = r.Database, Type = r.Job, Node = r.Target },
             ServerJobRequest r => wire with { Resource = r.Database, Type = r.Job, Node = r.Node },
-            RestoreRequest r => wire with { Resource = r.Database, Type = r.Job, At = r.Time, File = r.Folder },
+            RestoreRequest r => wire with
+            {
+                Resource = r.Database,
+                Type = r.Job,
+                At = r.Time,
+                File = r.Folder,
+                Words = r.Options.ToWords(),
+            },
+            DatabaseRehearsedRequest r => wire with
+            {
+                Name = r.Report.Database,
+                Node = r.Report.Node.Value,
+                Type = r.Report.HasPassed ? "passed" : "failed",
+                Last = r.Report.Seconds,
+                Reason = r.Report.Detail,
+            },
             UpgradeRequest r => wire with { Resource = r.Database, Type = r.Job, Name = r.MajorVersion },
             JobStopRequest r => WithMark(wire, r.Job) with
             {
