@@ -86,6 +86,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _pumps.Add(WatchAsync("the databases", parts.Databases.Failed.WaitAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the election times", parts.Elections.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the history of pauses", parts.Timing.RunAsync(_stopping.Token)));
+        _pumps.Add(WatchAsync("the lists of connections", parts.Connections.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the key rotation", parts.Rotator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the replication", parts.Replicator.RunAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the data that are set aside", parts.SetAside.RunAsync(_stopping.Token)));
@@ -351,6 +352,7 @@ internal sealed record DaemonParts(
     GuardLink Guard,
     GuardSupervisor Watch,
     Resources.Addresses.FloatingAddresses FloatingAddresses,
+    Resources.Connections.ConnectionKeeper Connections,
     AuditWriter Audit,
     HttpServer Http,
     Replicas.Directories.Replicator Replicator,

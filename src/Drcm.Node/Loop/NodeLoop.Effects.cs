@@ -127,6 +127,7 @@ internal sealed partial class NodeLoop : INodeEffects
     void INodeEffects.Applied(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)
     {
         _parts.Databases.Follow(_core.State);
+        _parts.Actions.Connections?.Follow(_core.State, events);
         _parts.History.Add(index, term, batch, events, _core.State);
         MakeUpForMissed(events);
         var isNews = IsCaughtUp(events);
@@ -166,6 +167,7 @@ internal sealed partial class NodeLoop : INodeEffects
     void INodeEffects.Restored(LogIndex from, ClusterState state)
     {
         _parts.Databases.BeginAnew(state);
+        _parts.Actions.Connections?.Follow(state, []);
         _parts.History.Restored(state);
         _parts.Meter.Restored(state);
         _parts.Compaction.Restored();

@@ -24,6 +24,8 @@ internal static class DaemonAssembly
         var peers = PeersAssembly.Assemble(identity, spool, loggers);
         var protection = ProtectionAssembly.Assemble(identity, spool, loggers);
         var resources = ResourcesAssembly.Assemble(identity, spool, protection, loggers, writer);
+        var connections = protection.Connections(identity, peers.Log.Requests, loggers);
+        resources.Executor.Connections = connections;
         var node = new NodeAssembly(identity, spool, peers, protection, resources);
         var core = new LoopAssembly(node, loggers);
         core.Connect();
@@ -54,6 +56,7 @@ internal static class DaemonAssembly
             protection.Guard,
             service.Watch,
             protection.Addresses,
+            connections,
             service.Audit,
             http,
             resources.Replicator,

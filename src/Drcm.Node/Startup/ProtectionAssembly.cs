@@ -1,9 +1,11 @@
+using Drcm.Consensus.Transport;
 using Drcm.Node.Host.Network;
 using Drcm.Node.Protection.Gate;
 using Drcm.Node.Protection.Guarding;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
+using Drcm.Node.Resources.Connections;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Storage;
 using Drcm.Node.Startup.Postgres;
@@ -65,6 +67,16 @@ internal sealed record ProtectionAssembly(
                 : Privileges.None,
         };
     }
+
+    public ConnectionKeeper Connections(NodeIdentity identity, IPeerRequests peers, ILoggerFactory loggers) =>
+        new(
+            identity.Id,
+            $"{GateText.TableName(identity.Id.Value, identity.Local.RunDir)}-leaving",
+            peers,
+            Holder.IsOf,
+            () => Holder.LeaseEnd,
+            loggers.CreateLogger<ConnectionKeeper>()
+        );
 
     private static FloatingAddresses Floating(
         NodeIdentity identity,

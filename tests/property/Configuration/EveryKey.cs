@@ -102,6 +102,8 @@ internal static class EveryKey
         );
     }
 
+    private const string AddressOptions = "arp_probe=no, reset_connections=no";
+
     private static string MailLogin(string directory) => $"tls=starttls, user=root, password_file={directory}/password";
 
     /// <summary>Values that fit together. Keys that a rehearsal follows have their defaults.</summary>
@@ -137,7 +139,7 @@ internal static class EveryKey
             service:site, foreign=stop
             postgres:orders, sync=always, replication_tls=verify-ca, replication_ca={program}
             application:worker, status_program={program} status, restart=always, stop_at_boot=yes
-            ip:web, arp_probe=no, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
+            ip:web, {AddressOptions}, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
             [CM_CHECKS]
             answers, {program}, check_interval=60
             [CM_REPLICATION]

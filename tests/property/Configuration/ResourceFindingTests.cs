@@ -111,6 +111,7 @@ public sealed class ResourceFindingTests
     [InlineData("ip:web, catch_up=once", "catch_up is for crontabs, and ip:web is none")]
     [InlineData("service:web, restart=always", "restart is for applications, and service:web is none")]
     [InlineData("application:app, restart=often", "restart is \"often\"")]
+    [InlineData("cron:apps, reset_connections=no", "reset_connections is for addresses, and cron:apps is none")]
     [InlineData("cron:apps, arp_probe=no", "arp_probe is for addresses, and cron:apps is none")]
     [InlineData("ip:web, stop_at_boot=yes", "stop_at_boot is for applications, and ip:web is none")]
     [InlineData("cron:apps, catch_up=twice", "catch_up is \"twice\"")]

@@ -8,6 +8,7 @@ namespace Drcm.Node.Host.Clock;
 internal static partial class MonotonicClock
 {
     private const int ClockMonotonic = 1;
+    private const int ClockThread = 3;
     private const int ClockMonotonicRaw = 4;
     private const int ClockBoottime = 7;
 
@@ -32,6 +33,9 @@ internal static partial class MonotonicClock
             return Read(ClockMonotonicRaw) + new TimeSpan(known);
         }
     }
+
+    /// <summary>Processor time that the calling thread has used.</summary>
+    public static TimeSpan ThreadTime => Read(ClockThread);
 
     private static TimeSpan Suspended => Read(ClockBoottime) - Read(ClockMonotonic);
 

@@ -175,7 +175,7 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     }
 
     /// <summary>The first answer that the kernel does not mark as interrupted.</summary>
-    private List<T> Unmarked<T>(Span<byte> request, ushort type, Reader<T> read)
+    internal List<T> Unmarked<T>(Span<byte> request, ushort type, Reader<T> read)
         where T : struct
     {
         var found = new List<T>();

@@ -49,6 +49,9 @@ internal static class PeerKind
     /// <summary>A script or a template that travels with the configuration.</summary>
     public const byte TravellingFile = 36;
 
+    /// <summary>The TCP connections of floating addresses, from their owner to a backup node.</summary>
+    public const byte Connections = 38;
+
     /// <summary>The node's clock and files, and which probes have arrived there.</summary>
     public const byte Visit = 40;
 

@@ -10,8 +10,8 @@ internal sealed class LeaseRenewal(string table) : IDisposable
 {
     internal const int NetlinkNetfilter = 12;
     internal const ushort Tables = 10;
-    private const ushort BatchBegin = 0x10;
-    private const ushort BatchEnd = 0x11;
+    internal const ushort BatchBegin = 0x10;
+    internal const ushort BatchEnd = 0x11;
     private const ushort AddElements = (Tables << 8) | 12;
     private const ushort DeleteElements = (Tables << 8) | 14;
     private const ushort ListTable = 1;
@@ -21,7 +21,7 @@ internal sealed class LeaseRenewal(string table) : IDisposable
     private const ushort ElementKey = 1;
     private const ushort ElementTimeout = 4;
     private const ushort DataValue = 1;
-    private const byte Inet = 1;
+    internal const byte Inet = 1;
     private const byte Arp = 3;
 
     private const ushort IpV4Packets = 0x0800;
@@ -128,7 +128,7 @@ internal sealed class LeaseRenewal(string table) : IDisposable
         return request.Finish().ToArray();
     }
 
-    private static byte[] Attribute(ushort type, params byte[][] content)
+    internal static byte[] Attribute(ushort type, params byte[][] content)
     {
         var length = 4 + content.Sum(c => c.Length);
         return
@@ -140,9 +140,9 @@ internal sealed class LeaseRenewal(string table) : IDisposable
         ];
     }
 
-    private static byte[] Text(string text) => [.. Encoding.ASCII.GetBytes(text), 0];
+    internal static byte[] Text(string text) => [.. Encoding.ASCII.GetBytes(text), 0];
 
-    private static byte[] Joined(byte[][] parts)
+    internal static byte[] Joined(byte[][] parts)
     {
         var joined = new List<byte>();
         foreach (var part in parts)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Drcm.Node.History.Metrics;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Connections;
 using Drcm.Node.Resources.Probes;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine;
@@ -94,6 +95,9 @@ internal sealed partial class ActionExecutor(
     /// <summary>The directories that are replicated with resources; null: none.</summary>
     public IReplicatedDirectories? Replicated { get; set; }
 
+    /// <summary>Ends the clients' connections when an address moves; null: nothing does.</summary>
+    public ConnectionKeeper? Connections { get; set; }
+
     /// <summary>Reports the end of a resource's processes at once; null: only the next monitor notices it.</summary>
     public ExitMonitor<ResourceId>? Exits { get; set; }
 
@@ -164,7 +168,10 @@ internal sealed partial class ActionExecutor(
             if (killed.IsCancellationRequested && request.Kind != ActionKind.Stop)
                 return result with { Outcome = ActionOutcome.Killed };
             if (request.Kind == ActionKind.Start && result.Outcome == ActionOutcome.Succeeded)
+            {
                 _ = AnnounceAsync(request.Resource, cancellationToken);
+                Connections?.Started(request.Resource, request.Token);
+            }
             return result;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

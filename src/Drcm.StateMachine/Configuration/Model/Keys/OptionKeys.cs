@@ -110,6 +110,19 @@ internal static class OptionKeys
             hasKey: HasArpProbe
         ),
         Key(
+            "reset_connections",
+            KeyTypes.YesNo,
+            true,
+            r => r is not IpAddressDefinition { ResetsConnections: false },
+            (r, value) => r is IpAddressDefinition ip ? ip with { ResetsConnections = value } : r,
+            "When an address moves to another node, drcm ends its TCP connections, so that no client waits for an "
+                + "answer that never comes (docs/faults.md).",
+            "ip:web, reset_connections=no",
+            level: FeatureLevel.Fifth,
+            leftOut: "yes",
+            hasKey: HasResetConnections
+        ),
+        Key(
             "with",
             KeyTypes.Text,
             new(_ => "", "the file systems that the resource appears to use; drcm config check lists them"),
@@ -318,6 +331,15 @@ internal static class OptionKeys
             options,
             "stop_at_boot",
             $"stop_at_boot is for applications, and {resource.Id} is none",
+            "remove it; it has no effect"
+        );
+
+    private static bool HasResetConnections(KeyValues options, ResourceDefinition resource) =>
+        resource is IpAddressDefinition
+        || WithoutEffect(
+            options,
+            "reset_connections",
+            $"reset_connections is for addresses, and {resource.Id} is none",
             "remove it; it has no effect"
         );
 

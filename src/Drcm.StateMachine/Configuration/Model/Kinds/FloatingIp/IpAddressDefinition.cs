@@ -67,6 +67,9 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>The addresses of the row in their normal spelling.</summary>
     internal IEnumerable<string> NormalAddresses => Address.Split(AddressList.Separator).Select(Normal);
 
+    /// <summary>drcm ends the clients' TCP connections when the address moves (<c>reset_connections</c>).</summary>
+    public bool ResetsConnections { get; init; } = true;
+
     /// <summary>Dotted mask or prefix length, as written.</summary>
     public required string Netmask { get; init; }
 
