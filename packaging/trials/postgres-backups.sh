@@ -77,3 +77,22 @@ step_backrest() {
     until_healthy
     measured 'pgBackRest behind a script, and the state of the backups'
 }
+
+# The rehearsals give up no rows, so they also try the other targets while the client writes.
+step_rehearse() {
+    local rehearse='drcm postgres restore shop --rehearse' lsn xid data began took
+    archive
+    began=$SECONDS
+    typed 2 "$rehearse" 'has passed'
+    took=$((SECONDS - began))
+    data=$(sql 1 'show data_directory')
+    lsn=$(sql 1 'create database crm' "select pg_create_restore_point('with crm')" 'drop database crm')
+    xid=$(as_postgres 1 "/usr/lib/postgresql/$version/bin/pg_waldump" -p "$data/pg_wal" -s "$lsn" -r Database -n 1 \
+        -t "$(sql 1 'select timeline_id from pg_control_checkpoint()')" | sed -n 's/.* tx: *\([0-9]*\),.*/\1/p')
+    typed 2 "$rehearse --before-xid $xid" 'before the drop of the database crm'
+    typed 1 "$rehearse --to-point 'with crm' --repo 1" 'has passed'
+    typed 2 "$rehearse --to-lsn 0/1" 'is too early' 1
+    typed 2 'drcm events tail --type database.rehearsed' 'has passed'
+    on 2 test ! -e "$data.rehearsal" || fail "the rehearsal has left its folder"
+    measured "\`restore --rehearse\`" "$took s"
+}

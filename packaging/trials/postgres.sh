@@ -8,7 +8,7 @@
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and steps are called by name.
 set -euo pipefail
 # In the order in which they run. Each begins with a healthy cluster and the primary on n1.
-steps=(settings restart switchover reinit pgbouncer tablespace tls backup backrest restore upgrade slots remote)
+steps=(settings restart switchover reinit pgbouncer tablespace tls backup backrest rehearse restore upgrade slots remote)
 usage="postgres.sh [--steps NAME,...] PACKAGE.deb; the steps are: ${steps[*]}"
 # shellcheck source=packaging/trials/chosen-steps.sh
 . "$(dirname "$0")/chosen-steps.sh"
