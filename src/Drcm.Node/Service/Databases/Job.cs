@@ -29,7 +29,7 @@ internal sealed record JobParts(
 /// <summary>The steps of one job. It is refused before the first of them has run.</summary>
 internal interface IJobPlan
 {
-    /// <summary>The nodes of the database that are up.</summary>
+    /// <summary>The nodes that serve no other job meanwhile.</summary>
     ImmutableArray<string> Nodes { get; }
 
     /// <summary>A step may depend on what the steps before it have found, if they have run.</summary>

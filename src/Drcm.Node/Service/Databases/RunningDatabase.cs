@@ -1,7 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events.Databases;
-using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -30,7 +29,8 @@ internal sealed class RunningDatabase
                 $"{id} is in maintenance on {maintained.Node}; see drcm maintenance off"
             );
         }
-        var up = status.Nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Name);
+        // A node behind a broken link stays up while a witness hears it. Jobs on both sides still meet at the primary.
+        var up = status.Nodes.Where(n => n.IsUp || n.Name == Primary).Select(n => n.Name);
         Nodes = [.. Line.Copies.Select(c => c.Node).Intersect(up, StringComparer.Ordinal)];
     }
 

@@ -138,7 +138,7 @@ internal sealed class ServerJobPlan : IJobPlan
             throw new JobException(RefusalCode.Invalid, $"{node} has the primary; first run {move}");
         }
         if (!Nodes.Contains(node))
-            throw new JobException(RefusalCode.NotYet, $"{node} is down");
+            throw new JobException(RefusalCode.NotYet, $"{node} is down, or this node does not reach it");
         var told = 0;
         async Task TellProgressAsync()
         {
