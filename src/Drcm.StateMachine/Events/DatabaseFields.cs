@@ -79,6 +79,7 @@ internal static class DatabaseFields
             RefusesReplicas = f.HasMore(r?.RefusesReplicas == true) && f.Flag(r?.RefusesReplicas),
             IsHandingOver = f.HasMore(r?.IsHandingOver == true) && f.Flag(r?.IsHandingOver),
             Backups = f.HasValue(r?.Backups is not null) ? f.Part(r?.Backups, Backups) : null,
+            RecoveryLeft = f.HasMore(r?.RecoveryLeft > 0) ? f.Long(r?.RecoveryLeft) : 0,
         };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>

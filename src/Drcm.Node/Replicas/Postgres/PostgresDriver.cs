@@ -232,7 +232,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         var report = new ReplicaReport(
             _context.Database,
             stored.Name,
-            RoleOf(progress, facts),
+            progress.RoleWith(facts),
             ReportedWalEnd(progress, facts, stored)
         )
         {
@@ -331,6 +331,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             Receipt = StreamStateOf(progress, facts),
             ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
             Replayed = facts?.Replayed ?? 0,
+            RecoveryLeft = _serverWatch.RecoveryLeft,
             DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
             Copied = progress.IsRejoining ? (int)(100 * _orderWork.BackupProgress) : null,
         };
@@ -383,16 +384,6 @@ internal sealed class PostgresDriver : IReplicaDriver
             ? !_maintenance.IsOn && _server.Running is not null
             : order is Follow or DetachReplica
                 && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
-
-    private static ReplicaRole RoleOf(OrderProgress progress, ServerFacts? facts) =>
-        facts switch
-        {
-            _ when progress.IsPromoting => ReplicaRole.Promoting,
-            _ when progress.IsSwitchedOver => ReplicaRole.Down,
-            null => ReplicaRole.Down,
-            { IsPrimary: true } => ReplicaRole.Primary,
-            _ => ReplicaRole.Standby,
-        };
 
     private StreamState StreamStateOf(OrderProgress progress, ServerFacts? facts) =>
         facts switch

@@ -119,6 +119,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Bytes of WAL that a promotion would replay first.</summary>
     public long Unreplayed => Replayed == 0 ? 0 : Math.Max(0, End.Position - Replayed);
 
+    /// <summary>The most bytes of WAL that a recovery still has to replay; 0: none advances. Only the status uses
+    /// that.</summary>
+    public long RecoveryLeft { get; init; }
+
     /// <summary>A replica: its replication lag in milliseconds, which is the age of the data that queries see
     /// (<see cref="ReplayDelay"/>); null: unknown.</summary>
     public long? DelayMs { get; init; }
@@ -132,6 +136,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         {
             End = IsSilent ? End : default,
             Replayed = 0,
+            RecoveryLeft = 0,
             DelayMs = null,
             Copied = null,
             Archive = null,
@@ -152,6 +157,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && (IsLate, IsHandingOver) == (other.IsLate, other.IsHandingOver)
+        && RecoveryLeft == other.RecoveryLeft
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())

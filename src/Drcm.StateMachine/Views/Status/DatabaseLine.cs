@@ -168,7 +168,7 @@ public sealed record CopyLine(
             report is not null && seen.State?.List.Copies.Contains(report.Copy) == true,
             report is { End.Timeline: > 0 } ? report.End.ToString() : "",
             seen.BehindOf(node),
-            report is { Replayed: > 0 } ? Math.Max(0, report.End.Position - report.Replayed) : 0,
+            report is null ? 0 : Math.Max(report.Unreplayed, report.RecoveryLeft),
             // A replica behind a broken link takes its data for current until its connection times out.
             report is null
             || seen.IsStalled(report)
@@ -189,6 +189,8 @@ public sealed record CopyLine(
 
     private static string NoteOn(DatabaseOutlook seen, NodeId node, ClusterState state)
     {
+        if (DatabaseDoubts.RecoveryOf(seen, node) is { } recovery)
+            return recovery;
         if (
             state.Nodes[node] is { Status: NodeStatus.Up } known
             && known.Unfit.TryGetValue(seen.Slot.Resource.ToString(), out var problem)

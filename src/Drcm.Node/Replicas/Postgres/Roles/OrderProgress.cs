@@ -36,4 +36,15 @@ internal sealed record OrderProgress(LogIndex Entry)
     /// <summary>End of the WAL when commits were proven to wait for <c>List</c>, the synchronous replicas. They count
     /// for a failover once enough have flushed this position. Null: there is no proof yet.</summary>
     public long? InForceSince { get; init; }
+
+    /// <summary>The role to report for a server with these facts.</summary>
+    public ReplicaRole RoleWith(ServerFacts? facts) =>
+        facts switch
+        {
+            _ when IsPromoting => ReplicaRole.Promoting,
+            _ when IsSwitchedOver => ReplicaRole.Down,
+            null => ReplicaRole.Down,
+            { IsPrimary: true } => ReplicaRole.Primary,
+            _ => ReplicaRole.Standby,
+        };
 }

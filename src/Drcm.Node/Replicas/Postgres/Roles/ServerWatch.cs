@@ -36,6 +36,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 
     private readonly LocalSession _session = new(context.Files);
     private readonly CancellationTokenSource _disposal = new();
+    private readonly RemainingWal _remainingWal = new(context.Files);
     private Task<ServerAnswer?>? _query;
     private Task _connectProbe = Task.CompletedTask;
     private (ServerFacts Facts, long At)? _lastAnswer;
@@ -52,6 +53,9 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     public bool IsHung => _unansweredFor >= context.HungAfter();
 
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
+
+    /// <inheritdoc cref="RemainingWal.Bytes"/>
+    public long RecoveryLeft => _remainingWal.Bytes;
 
     /// <summary>The last poll has got no answer yet.</summary>
     public bool IsQueryPending => _query is { IsCompleted: false };
@@ -76,6 +80,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             (_connectProbe, _stalledReplicas, Stalled) = (Task.CompletedTask, new(), []);
             (_lateAt, Late, _stalledWal) = (null, [], new(context.Time));
         }
+        _remainingWal.See(server is { IsPrimary: false } && _lastAnswer?.Facts.IsStreaming != true);
         if (server is null)
             return null;
         if (_connectProbe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval)

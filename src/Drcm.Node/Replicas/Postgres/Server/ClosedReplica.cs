@@ -68,6 +68,7 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     private async Task<bool> IsClosedAsync(Func<bool> isStarting, CancellationToken cancellationToken)
     {
         int[] startupPids = [];
+        var replay = new ReplayWatch(files);
         for (var sleepingPolls = 0; sleepingPolls < SleepingPollsMin; )
         {
             if (!isStarting())
@@ -75,7 +76,7 @@ internal sealed class ClosedReplica(DatabaseFiles files)
             await Task.Delay(PollInterval, files.Time, cancellationToken);
             if (startupPids is [])
                 startupPids = [.. Postmaster.Named(files, "startup")];
-            if (startupPids.Any(id => ProcessStat.Of(id) is { State: 'S' }))
+            if (startupPids.Any(id => ProcessStat.Of(id) is { State: 'S' }) && !replay.HasAdvanced(startupPids))
                 sleepingPolls++;
         }
         return true;

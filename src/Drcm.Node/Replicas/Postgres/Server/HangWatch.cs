@@ -62,7 +62,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
     /// <param name="initialPid">The main process before the work.</param>
     private async Task<bool> HangsAsync(Task work, int? initialPid)
     {
-        var (activity, idleTime) = (new ServerActivity(), TimeSpan.Zero);
+        var (activity, replay, idleTime) = (new ServerActivity(), new ReplayWatch(context.Files), TimeSpan.Zero);
         while (!await EndsWithinPollAsync(work))
         {
             var isInitialising = MayGiveUp;
@@ -71,6 +71,7 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
                 : (context.HungAfter(), "in a takeover");
             var isIdle =
                 (isInitialising || MayRestart(initialPid))
+                && !replay.HasAdvanced()
                 && !activity.HasWorked(ServerActivity.WorkersOf(context.Files));
             idleTime = isIdle ? idleTime + PollInterval : TimeSpan.Zero;
             Problem =

@@ -1,0 +1,44 @@
+using Drcm.Node.Replicas.Postgres.Access;
+
+namespace Drcm.Node.Replicas.Postgres.Server;
+
+/// <summary>Notices whether a recovery advances through the WAL on its disk. It needs no session, which a server
+/// accepts only late in a crash recovery: the kernel shows how far the startup process has read.</summary>
+internal sealed class ReplayWatch(DatabaseFiles files)
+{
+    private const int SegmentNameChars = 24;
+
+    private (string Segment, string? BytesRead)? _position;
+
+    /// <summary>The file of WAL that was replayed at the last look; null: none was.</summary>
+    public string? Segment => _position?.Segment;
+
+    /// <summary>Looks at the server. WAL that still arrives does not count, because its replay would never end.
+    /// </summary>
+    /// <returns>Whether the replay has advanced since the last look.</returns>
+    public bool HasAdvanced() => HasAdvanced(Postmaster.Named(files, "startup"));
+
+    /// <inheritdoc cref="HasAdvanced()"/>
+    public bool HasAdvanced(IEnumerable<int> startupPids)
+    {
+        var former = _position;
+        _position = startupPids.Select(id => BestEffort.Read(() => PositionOf(id), null)).FirstOrDefault();
+        return former is not null
+            && _position is not null
+            && former != _position
+            && !Postmaster.Named(files, "walreceiver").Any();
+    }
+
+    /// <returns>Null: the process has no segment open. At the end of the WAL, it keeps reading the last page, but
+    /// closes the file each time.</returns>
+    private static (string Segment, string? BytesRead)? PositionOf(int id)
+    {
+        var segment = new DirectoryInfo($"/proc/{id}/fd")
+            .EnumerateFileSystemInfos()
+            .Select(open => Path.GetFileName(open.LinkTarget))
+            .FirstOrDefault(name => name is { Length: SegmentNameChars } && name.All(char.IsAsciiHexDigit));
+        if (segment is null)
+            return null;
+        return (segment, BestEffort.Read(() => File.ReadLines($"/proc/{id}/io").FirstOrDefault(), null));
+    }
+}
