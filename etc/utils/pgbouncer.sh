@@ -14,11 +14,18 @@ usage() {
     exit 2
 }
 
+# run USER@HOST:PORT COMMAND
+run() { psql -X -w -qAx -d "postgresql://$1/pgbouncer?connect_timeout=$PATIENCE" -c "$2" 2>&1; }
+
 # ask USER@HOST:PORT
 ask() {
-    local said
-    said=$(psql -X -w -q -d "postgresql://$1/pgbouncer?connect_timeout=$PATIENCE" -c "$command" 2>&1) && return
+    local said entries
+    said=$(run "$1" "$command") && return
     [[ $action == resume && $said == *'is not paused'* ]] && return
+    # With the entry *, a name exists only after its first use. If another one is paused, this one may be mistyped.
+    if [[ $action == resume && $said == *'no such database'* ]] && entries=$(run "$1" 'SHOW DATABASES'); then
+        [[ $entries == *$'\npaused|1'* ]] || return 0
+    fi
     echo "pgbouncer.sh: $action on $1: ${said%%$'\n'*}" >&2
     return 1
 }
