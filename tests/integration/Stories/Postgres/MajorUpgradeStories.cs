@@ -146,6 +146,12 @@ public sealed class MajorUpgradeStories
                 "the subscription feed",
                 "sql 'alter subscription feed set (slot_name = none)'; sql 'drop subscription feed'"
             ),
+            (
+                1,
+                "sql 'create view v as select checkpoints_timed from pg_stat_bgwriter'",
+                "rejects VIEW public.v in the database postgres",
+                "sql 'drop view v'"
+            ),
             (2, $"mkdir {NewData}", "move it away", $"rmdir {NewData}"),
         ];
         foreach (var (node, fault, why, repair) in faults)

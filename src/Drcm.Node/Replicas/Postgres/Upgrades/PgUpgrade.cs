@@ -1,6 +1,7 @@
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine;
 
@@ -29,7 +30,10 @@ internal sealed class PgUpgrade(DatabaseFiles oldCluster, DatabaseFiles newClust
     /// <c>archive_mode</c>, it keeps the WAL that is not archived, in case the upgrade is undone.</summary>
     private const string KeepsWal = "-c archive_command=";
 
-    /// <summary>The timeout of <c>pg_upgrade</c>, whose duration grows with the number of tables.</summary>
+    private const string LittleMemory = "-c shared_buffers=32MB -c huge_pages=off";
+
+    /// <summary>The timeout of <c>pg_upgrade</c>, whose duration grows with the number of tables. It also applies to
+    /// each start and stop within it, which would otherwise have a minute.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(12);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
@@ -41,16 +45,21 @@ internal sealed class PgUpgrade(DatabaseFiles oldCluster, DatabaseFiles newClust
     /// memory.</summary>
     /// <exception cref="DatabaseException">The upgrade would fail.</exception>
     public Task CheckAsync(CancellationToken cancellationToken) =>
-        RunAsync(
-            ["--check", "-p", $"{oldCluster.Port}"],
-            "-c shared_buffers=32MB -c huge_pages=off",
+        RunAsync(["--check", "-p", $"{oldCluster.Port}"], LittleMemory, cancellationToken);
+
+    /// <summary>Runs the <see cref="SchemaTrial"/>.</summary>
+    /// <exception cref="DatabaseException">The upgrade would fail.</exception>
+    public Task TrySchemaAsync(OwnFolders folders, CancellationToken cancellationToken) =>
+        new SchemaTrial(oldCluster, newCluster, workFolder, role).RunAsync(
+            $"{ConfigureServer(newCluster, "next")} {LittleMemory}",
+            folders,
             cancellationToken
         );
 
     /// <exception cref="DatabaseException">It has failed. Its servers may still run.</exception>
     public Task RunAsync(CancellationToken cancellationToken) => RunAsync(["-p", $"{Port}"], "", cancellationToken);
 
-    /// <summary>Ends the program, which may have outlived a daemon, and then the server on the new data.</summary>
+    /// <summary>Ends the program, which may have outlived a daemon, and then the servers of the new version.</summary>
     public static async Task EndAsync(DatabaseFiles newCluster, string workFolder)
     {
         // pg_upgrade and its child processes have this working directory, except for the servers.
@@ -63,6 +72,7 @@ internal sealed class PgUpgrade(DatabaseFiles oldCluster, DatabaseFiles newClust
             await Task.Delay(PollInterval, newCluster.Time);
         }
         await new DatabaseServer(newCluster).StopAtOnceAsync();
+        await new DatabaseServer(newCluster with { Data = SchemaTrial.DataIn(workFolder) }).StopAtOnceAsync();
     }
 
     /// <summary>Whether a process belongs to this upgrade. Its name is checked first, because the working directory of
@@ -119,6 +129,7 @@ internal sealed class PgUpgrade(DatabaseFiles oldCluster, DatabaseFiles newClust
                 Timeout,
                 cancellationToken,
                 text => output.Append(text),
+                environment: [$"PGCTLTIMEOUT={Timeout.TotalSeconds}"],
                 ofOwner: new ServerEnvironment(newCluster).Variables
             );
         }

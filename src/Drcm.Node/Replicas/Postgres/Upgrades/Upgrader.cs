@@ -62,6 +62,8 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             var (files, role) = await cluster.MakeAsync(_disposal.Token);
             var pgUpgrade = new PgUpgrade(_files, files, places.Work, role);
             await pgUpgrade.CheckAsync(_disposal.Token);
+            if (ControlFile.Of(_files).IsPrimary)
+                await pgUpgrade.TrySchemaAsync(Folders, _disposal.Token);
             // Without drcm's settings, the empty cluster cannot be mistaken for this node's data of the database.
             DatabaseSettings.Remove(files);
             _prepared = new Prepared(goal, files, pgUpgrade);
