@@ -15,6 +15,7 @@ internal static class PostgresCommand
             PostgresJobCommands.Reinit(),
             PostgresRestoreCommand.Create(),
             PostgresUpgradeCommand.Create(),
+            PostgresJobCommands.Cancel(),
             PostgresAcceptLossCommand.Create()
         );
 }

@@ -4,8 +4,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres restart</c>, <c>reload</c> and <c>reinit</c>, and the parts that all job commands share. A
-/// job is work that the daemon carries out in several steps, on any nodes.</summary>
+/// <summary><c>drcm postgres restart</c>, <c>reload</c>, <c>reinit</c> and <c>cancel</c>, and the parts that all job
+/// commands share. A job is work that the daemon carries out in several steps, on any nodes.</summary>
 internal static class PostgresJobCommands
 {
     private const string Nickname = "NICKNAME",
@@ -55,6 +55,13 @@ internal static class PostgresJobCommands
             .Asking(
                 (parsed, client, stop) =>
                     RunAsync(parsed, client, new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reload), stop)
+            );
+
+    public static Command Cancel() =>
+        Create(DatabaseJobs.Cancel, "cancel the command that is under way on any node, up to its point of no return")
+            .Asking(
+                (parsed, client, stop) =>
+                    RunAsync(parsed, client, new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Cancel), stop)
             );
 
     public static Command Reinit()
@@ -131,6 +138,8 @@ internal static class PostgresJobCommands
         catch (OperationCanceledException) when (hasBegun)
         {
             await Console.Error.WriteLineAsync("drcm: the daemon continues; drcm.log of this node has the next steps");
+            if (request.Job != DatabaseJobs.Cancel)
+                await Console.Error.WriteLineAsync($"drcm: to end it, run drcm postgres cancel {NicknameIn(parsed)}");
             return ExitCodes.Interrupted;
         }
         catch (ControlException e) when (hasBegun && e.Code == ExitCodes.Unavailable)

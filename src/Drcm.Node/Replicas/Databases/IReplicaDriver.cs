@@ -60,6 +60,9 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <returns>Why the base backup has failed; null: the replica has the new data.</returns>
     Task<string?> ReplaceAsync();
 
+    /// <summary>Ends that base backup at the next <see cref="Take"/>, unless it is complete.</summary>
+    void CancelReplace();
+
     /// <summary>Sets the order to carry out, in place of the previous one. Repeating an order changes
     /// nothing.</summary>
     void Take(ReplicaOrder order);

@@ -12,14 +12,14 @@ internal interface IUpgrader
 
     /// <summary>Creates the new data directory, and tries the new version there while the old server runs. The node
     /// removes the directory by itself after the next promotion of the former version.</summary>
-    Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal);
+    Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal, CancellationToken cancellationToken);
 
     /// <summary>Upgrades the data of the primary once it has stopped. The node undoes the upgrade by itself if the
     /// database starts with its former row of cm.cfg.</summary>
-    Task<UpgradeFacts> RunAsync(UpgradeGoal goal);
+    Task<UpgradeFacts> RunAsync(UpgradeGoal goal, CancellationToken cancellationToken);
 
     /// <summary>Removes what <see cref="PrepareAsync"/> has made. Allowed only before the database is stopped for the
-    /// upgrade.</summary>
+    /// upgrade, or when that is undone.</summary>
     Task DiscardAsync();
 }
 

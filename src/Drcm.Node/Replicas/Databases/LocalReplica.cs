@@ -234,6 +234,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     public Task FlushAsync(CancellationToken cancellationToken) => ActiveDriver().FlushAsync(cancellationToken);
 
     /// <summary>Replaces a replica's data with a new base backup. Returns when the replica receives WAL.</summary>
+    /// <param name="cancellationToken">Makes the base backup fail, unless it is complete.</param>
     /// <exception cref="ReplicaException">The log has no order for the replica, or a problem lasts.</exception>
     /// <exception cref="IOException">drcm's state directory cannot be written.</exception>
     public async Task ReplaceAsync(CancellationToken cancellationToken)
@@ -244,14 +245,16 @@ internal sealed class LocalReplica : IAsyncDisposable
             _servers.GiveUpReplica(Row);
         else
         {
-            var replaced = ActiveDriver().ReplaceAsync();
+            var driver = ActiveDriver();
+            var replaced = driver.ReplaceAsync();
+            await using var interruption = cancellationToken.Register(driver.CancelReplace);
             LookAgain();
             while (!replaced.IsCompleted && !_controlLoop.IsCompleted && !IsStopWanted)
-                await Task.WhenAny(replaced, NextPoll, _controlLoop).WaitAsync(cancellationToken);
+                await Task.WhenAny(replaced, NextPoll, _controlLoop);
             if (replaced.IsCompleted && await replaced is { } why)
                 throw new ReplicaException(why);
         }
-        await UntilStreamingAsync(() => Report?.Copy != former, cancellationToken);
+        await UntilStreamingAsync(() => Report?.Copy != former, CancellationToken.None);
     }
 
     private IReplicaDriver ActiveDriver() =>

@@ -191,6 +191,12 @@ internal sealed class PostgresDriver : IReplicaDriver
         return replaced;
     }
 
+    public void CancelReplace()
+    {
+        _orderWork.TakeReinitRequest()?.SetResult(WorkState.ReinitInterrupted);
+        Volatile.Write(ref _mustRepeatOrder, true);
+    }
+
     /// <summary>Forgets the last order, so that the next one is carried out even if it is the same.</summary>
     public void ForgetOrder() => _order = null;
 

@@ -41,7 +41,12 @@ internal interface IJobPlan
 }
 
 /// <param name="Text">What it does, as a sentence.</param>
-internal sealed record JobStep(string Text, Func<Task> RunAsync);
+internal sealed record JobStep(string Text, Func<Task> RunAsync)
+{
+    /// <summary>Undoes the step, or the part of it that has run, if the job is cancelled; null: nothing to do.
+    /// </summary>
+    public Func<Task>? UndoAsync { get; init; }
+}
 
 /// <summary>A job cannot begin, or cannot go on.</summary>
 internal sealed class JobException(RefusalCode code, string message) : Exception(message)
@@ -59,13 +64,17 @@ internal sealed class Job(
     string actor,
     JobMark mark,
     Func<string, Task> say,
+    JobCancellation cancellation,
     CancellationToken stop
 )
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly Guid _id = Guid.NewGuid();
     private int _steps;
+
+    public Guid Id { get; } = Guid.NewGuid();
+
+    public JobCancellation Cancellation => cancellation;
 
     public ResourceId Database => database;
 
@@ -79,8 +88,8 @@ internal sealed class Job(
     /// <inheritdoc cref="OwnFile.InForce"/>
     public string Configuration => OwnFile.InForce(State, parts.ConfigFile);
 
-    /// <summary>Ends with the daemon, not with the operator's terminal.</summary>
-    public CancellationToken Stop => stop;
+    /// <summary>Ends with the daemon or a cancellation, not with the operator's terminal.</summary>
+    public CancellationToken Stop => Cancellation.Token;
 
     /// <summary>Null: this node has none.</summary>
     public LocalReplica? LocalReplica => parts.Copies.LocalReplicaOf(database);
@@ -113,10 +122,11 @@ internal sealed class Job(
     public DatabaseLine? LineIn(ClusterStatus status) =>
         status.Databases.FirstOrDefault(line => line.Database == database.ToString());
 
-    /// <summary>Has a node do a step, and waits for its end.</summary>
+    /// <summary>Has a node do a step, and waits for its end. A cancellation asks the node to end it early.
+    /// </summary>
     /// <param name="meanwhile">Called about once a second.</param>
     /// <exception cref="JobException">It has failed, or the node does not answer any more.</exception>
-    public async Task<JobStepAnswer> OnAsync(
+    public Task<JobStepAnswer> OnAsync(
         string node,
         NodeJobStep step,
         Func<Task>? meanwhile = null,
@@ -124,6 +134,16 @@ internal sealed class Job(
     )
     {
         var question = Question(step) with { Number = Interlocked.Increment(ref _steps), Goal = goal };
+        return UntilDoneAsync(node, question, meanwhile);
+    }
+
+    /// <summary>Cancels another job, and waits until it is undone.</summary>
+    /// <exception cref="JobException">It is not undone, or its node does not answer any more.</exception>
+    public Task CancelOtherAsync(string node, Guid other) =>
+        UntilDoneAsync(node, Question(NodeJobStep.CancelJob) with { Job = other }, meanwhile: null);
+
+    private async Task<JobStepAnswer> UntilDoneAsync(string node, JobStepRequest question, Func<Task>? meanwhile)
+    {
         for (var heard = Stopwatch.GetTimestamp(); ; await Task.Delay(AskInterval, stop))
         {
             try
@@ -134,6 +154,8 @@ internal sealed class Job(
                 if (answer.IsDone)
                     return answer;
                 heard = Stopwatch.GetTimestamp();
+                if (Cancellation.IsRequested)
+                    await TellAsync([node], NodeJobStep.Interrupt);
                 if (meanwhile is not null)
                     await meanwhile();
             }
@@ -193,5 +215,5 @@ internal sealed class Job(
     }
 
     private JobStepRequest Question(NodeJobStep step) =>
-        new(_id, mark.Title, database.ToString(), step, 0) { Rehearsal = Rehearsal };
+        new(Id, mark.Title, database.ToString(), step, 0) { Rehearsal = Rehearsal };
 }

@@ -15,6 +15,8 @@ namespace Drcm.Node.Service.Databases;
 /// <summary>Runs a job on a database for an operator, who receives its progress and may leave at any time.</summary>
 internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger logger)
 {
+    private const string Cancelled = "an operator has cancelled the command";
+
     private static readonly TimeSpan RenewInterval = NodeJobSteps.HoldTime / 5;
 
     public void AddTo(ControlRoutes routes) => routes.AddCommand<DatabaseJobRequest>(AnswerAsync);
@@ -25,7 +27,10 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
             return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Database}' is not a database");
         var title = $"{id.Kind.Command($"{CommandWord(request)} {id.Nickname}")} on {self}";
         var mark = new JobMark(title, self, parts.Loop.State.Nodes.GetValueOrDefault(self)?.Incarnation ?? default);
-        var job = new Job(parts, id, call.Actor, mark, text => SayAsync(call, title, text, stop), stop);
+        using var cancellation = new JobCancellation(stop);
+        var job = new Job(parts, id, call.Actor, mark, text => SayAsync(call, title, text, stop), cancellation, stop);
+        if (!request.IsDryRun && request.Job != DatabaseJobs.Cancel)
+            parts.Copies.Jobs.Add(job);
         try
         {
             var plan = await PlanAsync(job, request);
@@ -37,13 +42,23 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
             await WhileHeldAsync(job, plan.Nodes, steps, stop);
             return new CommandAnswer(CommandOutcome.Committed, 0, await plan.ResultAsync());
         }
-        catch (Exception e) when (e is JobException or ReplicaException or IOException or UnauthorizedAccessException)
+        catch (OperationCanceledException) when (cancellation.IsRequested && !stop.IsCancellationRequested)
         {
+            LogProgress(title, Cancelled);
+            cancellation.Answer(whyNotUndone: null);
+            return CommandAnswer.Refused(RefusalCode.CannotRun, Cancelled);
+        }
+        catch (Exception e) when (IsFailure(e))
+        {
+            cancellation.Answer($"it has failed: {e.Message}");
             if (!request.IsDryRun)
                 LogProgress(title, $"not done: {e.Message}");
             return CommandAnswer.Refused((e as JobException)?.Code ?? RefusalCode.CannotRun, e.Message);
         }
     }
+
+    private static bool IsFailure(Exception e) =>
+        e is JobException or ReplicaException or IOException or UnauthorizedAccessException;
 
     private static async Task<IJobPlan> PlanAsync(Job job, DatabaseJobRequest request)
     {
@@ -53,6 +68,7 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
             SwitchoverRequest r => new SwitchoverPlan(job, new RunningDatabase(job, status), r.Target),
             RestoreRequest r => new RestorePlan(job, status, await job.SnapshotAsync(), r),
             UpgradeRequest r => new UpgradePlan(job, status, await job.SnapshotAsync(), r),
+            { Job: DatabaseJobs.Cancel } => new CancelPlan(job, status),
             _ => new ServerJobPlan(job, new RunningDatabase(job, status), (ServerJobRequest)request),
         };
     }
@@ -93,10 +109,25 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
 
     private static async Task RunAsync(Job job, IAsyncEnumerable<JobStep> steps)
     {
-        await foreach (var step in steps)
+        var begun = new Stack<JobStep>();
+        try
         {
-            await job.SayAsync(step.Text);
-            await step.RunAsync();
+            await foreach (var step in steps)
+            {
+                job.Cancellation.ThrowIfRequested();
+                await job.SayAsync(step.Text);
+                begun.Push(step);
+                await step.RunAsync();
+            }
+        }
+        catch (Exception e) when (job.Cancellation.IsRequested && (e is OperationCanceledException || IsFailure(e)))
+        {
+            foreach (var undo in begun.Select(step => step.UndoAsync).OfType<Func<Task>>())
+                await undo();
+            // A node that does not answer may still be in its step.
+            if (e is JobException { Code: RefusalCode.NotYet })
+                throw;
+            throw new OperationCanceledException(Cancelled, e);
         }
     }
 

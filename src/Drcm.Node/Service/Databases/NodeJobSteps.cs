@@ -37,6 +37,8 @@ internal sealed class NodeJobSteps
         Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop), why => new JobStepAnswer(true, why));
     }
 
+    public LocalJobs Jobs { get; } = new();
+
     /// <returns>Null: this node has no copy.</returns>
     public LocalReplica? LocalReplicaOf(ResourceId database) => _copies.Of(database);
 
@@ -49,21 +51,28 @@ internal sealed class NodeJobSteps
 
     private async Task<JobStepAnswer> AnswerAsync(JobStepRequest question, CancellationToken cancellationToken)
     {
+        if (question.Step == NodeJobStep.ListJobs)
+            return Done with { Jobs = Jobs.Of(question.Database) };
+        if (question.Step == NodeJobStep.CancelJob)
+            return await AnswerSoFarAsync(Jobs.CancelAsync(question.Job), cancellationToken);
         if (!ResourceId.TryParse(question.Database, out var id) || _copies.Of(id) is not { } copy)
             return new JobStepAnswer(
                 true,
                 $"it has restarted, or has no copy of {question.Database}; repeat the command"
             );
-        var work = WorkAsync(id, copy, question);
+        var answer = await AnswerSoFarAsync(WorkAsync(id, copy, question), cancellationToken);
+        return answer with { HasLowerLimit = copy.HasLowerLimit };
+    }
+
+    private static async Task<JobStepAnswer> AnswerSoFarAsync(
+        Task<JobStepAnswer> work,
+        CancellationToken cancellationToken
+    )
+    {
         await ((Task)work.WaitAsync(AnswerTime, cancellationToken)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing
         );
-        return work.IsCompleted
-            ? await work with
-            {
-                HasLowerLimit = copy.HasLowerLimit,
-            }
-            : new JobStepAnswer(false, null);
+        return work.IsCompleted ? await work : new JobStepAnswer(false, null);
     }
 
     private Task<JobStepAnswer> WorkAsync(ResourceId id, LocalReplica copy, JobStepRequest question)
@@ -81,14 +90,24 @@ internal sealed class NodeJobSteps
                 held = null;
             }
             held ??= new Held(question, Task.FromResult(Done));
-            if (question.Step is not (NodeJobStep.Hold or NodeJobStep.Release) && question != held.Newest)
-                held = new Held(question, Task.Run(() => RunAsync(copy, question)));
+            var isWork = question.Step is not (NodeJobStep.Hold or NodeJobStep.Release or NodeJobStep.Interrupt);
+            if (isWork && question != held.Newest)
+            {
+                var end = new CancellationTokenSource();
+                held = new Held(question, Task.Run(() => RunAsync(copy, question, end.Token)), end);
+            }
+            if (question.Step == NodeJobStep.Interrupt)
+                _ = held.Interruption?.CancelAsync();
             _held[id] = held with { SeenAt = question.Step == NodeJobStep.Release ? null : Stopwatch.GetTimestamp() };
-            return question.Step is NodeJobStep.Hold or NodeJobStep.Release ? Task.FromResult(Done) : held.Work;
+            return isWork ? held.Work : Task.FromResult(Done);
         }
     }
 
-    private static async Task<JobStepAnswer> RunAsync(LocalReplica copy, JobStepRequest question)
+    private static async Task<JobStepAnswer> RunAsync(
+        LocalReplica copy,
+        JobStepRequest question,
+        CancellationToken interruption
+    )
     {
         var (step, goal) = (question.Step, question.Goal);
         if (copy.IsPrimary && step is NodeJobStep.Restart or NodeJobStep.Replace)
@@ -96,7 +115,7 @@ internal sealed class NodeJobSteps
         try
         {
             if (goal is not null)
-                return Done with { Upgrade = await UpgradeAsync(copy.Upgrader, step, goal) };
+                return Done with { Upgrade = await UpgradeAsync(copy.Upgrader, step, goal, interruption) };
             if (step == NodeJobStep.CheckSettings)
                 copy.CheckSettings();
             await (
@@ -104,14 +123,18 @@ internal sealed class NodeJobSteps
                 {
                     NodeJobStep.Reload => copy.ReloadAsync(CancellationToken.None),
                     NodeJobStep.Restart => copy.RestartAsync(CancellationToken.None),
-                    NodeJobStep.Replace => copy.ReplaceAsync(CancellationToken.None),
-                    NodeJobStep.Flush => copy.FlushAsync(CancellationToken.None),
-                    NodeJobStep.Archive => copy.Restorer.ArchiveAsync(question.Rehearsal, CancellationToken.None),
+                    NodeJobStep.Replace => copy.ReplaceAsync(interruption),
+                    NodeJobStep.Flush => copy.FlushAsync(interruption),
+                    NodeJobStep.Archive => copy.Restorer.ArchiveAsync(question.Rehearsal, interruption),
                     NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
                     _ => Task.CompletedTask,
                 }
             );
             return Done;
+        }
+        catch (OperationCanceledException)
+        {
+            return new JobStepAnswer(true, "the step was interrupted");
         }
         catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
         {
@@ -119,13 +142,22 @@ internal sealed class NodeJobSteps
         }
     }
 
-    private static Task<UpgradeFacts> UpgradeAsync(IUpgrader upgrader, NodeJobStep step, UpgradeGoal goal) =>
-        step == NodeJobStep.Upgrade ? upgrader.RunAsync(goal)
-        : step == NodeJobStep.PrepareUpgrade ? upgrader.PrepareAsync(goal)
+    private static Task<UpgradeFacts> UpgradeAsync(
+        IUpgrader upgrader,
+        NodeJobStep step,
+        UpgradeGoal goal,
+        CancellationToken interruption
+    ) =>
+        step == NodeJobStep.Upgrade ? upgrader.RunAsync(goal, interruption)
+        : step == NodeJobStep.PrepareUpgrade ? upgrader.PrepareAsync(goal, interruption)
         : upgrader.InspectAsync(goal);
 
     /// <param name="Newest">The newest step, whose result <paramref name="Work"/> has.</param>
-    private sealed record Held(JobStepRequest Newest, Task<JobStepAnswer> Work)
+    private sealed record Held(
+        JobStepRequest Newest,
+        Task<JobStepAnswer> Work,
+        CancellationTokenSource? Interruption = null
+    )
     {
         /// <summary>When the job has asked last; null: it has ended.</summary>
         public long? SeenAt { get; init; }
@@ -150,6 +182,13 @@ internal enum NodeJobStep
     PrepareUpgrade,
     Upgrade,
     DiscardUpgrade,
+
+    /// <summary>Ends the step that runs, if it can end early. From here on, steps need feature level 5.</summary>
+    Interrupt,
+    ListJobs,
+
+    /// <summary>Cancels the job that the request names, on the node that runs it.</summary>
+    CancelJob,
 }
 
 /// <param name="Title">Names the job for people.</param>
@@ -177,7 +216,8 @@ internal sealed record JobStepAnswer(
     bool IsDone,
     string? Problem,
     [property: JsonPropertyName("lowers")] bool HasLowerLimit = false,
-    UpgradeFacts? Upgrade = null
+    UpgradeFacts? Upgrade = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] RunningJob[]? Jobs = null
 );
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -28,6 +28,7 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
         new($"All servers stop and start, so that {why}: writes pause, and {primary} stays the primary.", async () =>
         {
             await job.OnAsync(primary, NodeJobStep.Flush);
+            job.Cancellation.PassPointOfNoReturn();
             await WhileStoppedAsync(() => Task.CompletedTask);
             await UntilServingAsync();
             if (Record?.Last.Node.Value is { } next && next != primary)

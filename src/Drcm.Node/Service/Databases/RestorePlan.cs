@@ -92,7 +92,11 @@ internal sealed class RestorePlan : IJobPlan
             await _restorer.CheckAsync(Folder, _job.Stop);
         yield return new($"A server that only {_self} can read starts on {Folder}, and replays the WAL.", async () =>
             _opened = await _restorer.OpenAsync(Folder, _goal, _job.SayAsync, _job.Stop)
-        );
+        )
+        {
+            // This ends only the server. What an earlier command has restored stays open.
+            UndoAsync = Folder == _restorer.OwnFolder ? null : () => _restorer.DiscardAsync(Folder),
+        };
         if (_request.Job != DatabaseJobs.UseRestored)
             yield break;
         yield return new("That server begins a new timeline, and ends.", FinishAsync);
@@ -153,7 +157,10 @@ internal sealed class RestorePlan : IJobPlan
         var restore = new JobStep(
             $"The backup {backup.Name} ({Words.Size(backup.Bytes)}) is restored into {Folder}, for {_goal.Target}.",
             () => _restorer.RestoreAsync(backup, _job.Stop)
-        );
+        )
+        {
+            UndoAsync = () => _restorer.DiscardAsync(Folder),
+        };
         return _primary is { } primary
             ? [new($"{primary} archives its newest WAL.", () => _job.OnAsync(primary, NodeJobStep.Archive)), restore]
             : [restore];
@@ -161,6 +168,7 @@ internal sealed class RestorePlan : IJobPlan
 
     private async Task FinishAsync()
     {
+        _job.Cancellation.PassPointOfNoReturn();
         var (database, view) = Of(await _job.SnapshotAsync());
         _finished = await _restorer.FinishAsync(Folder, _goal, RestoredCopy.HighestTimeline(database, view), _job.Stop);
     }

@@ -64,6 +64,7 @@ internal sealed class RunningDatabase
     /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
     public Task UntilFollowsAsync(string node) => _job.UntilAsync(FollowTimeout, status =>
         {
+            _job.Cancellation.ThrowIfRequested();
             var line = _job.LineIn(status);
             var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
             var wasAwaited =

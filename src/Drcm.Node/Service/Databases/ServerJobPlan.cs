@@ -82,6 +82,8 @@ internal sealed class ServerJobPlan : IJobPlan
     {
         return new JobStep($"The settings are checked and read on {string.Join(", then ", Running)}.", async () =>
         {
+            if (_word == DatabaseJobs.Reload)
+                _job.Cancellation.PassPointOfNoReturn();
             // The answer of the primary is the last one.
             foreach (var node in Running)
                 _lowers = (await _job.OnAsync(node, NodeJobStep.Reload)).HasLowerLimit;
@@ -148,7 +150,11 @@ internal sealed class ServerJobPlan : IJobPlan
         }
         return new JobStep($"{node} copies all data from {_primary}. What it has now is set aside.", async () =>
         {
+            // A node without a replica that runs has nothing to return to.
+            if (_line.Copies.First(c => c.Node == node) is not { Role: ReplicaRole.Standby, Copied: null })
+                _job.Cancellation.PassPointOfNoReturn();
             await _job.OnAsync(node, NodeJobStep.Replace, TellProgressAsync);
+            _job.Cancellation.Answer(JobCancellation.TooLate);
             await _database.UntilFollowsAsync(node);
         });
     }

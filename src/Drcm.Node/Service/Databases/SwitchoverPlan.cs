@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 
@@ -65,10 +66,11 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
     }
 
     /// <summary>Requests the move, waits until the node serves, and withdraws the request.</summary>
-    private Task SwitchOverAsync(string node)
+    private async Task SwitchOverAsync(string node)
     {
         var before = _primary.Record?.Last.At;
-        var hasSeenRequest = false;
+        var pin = _primary.Together.FirstOrDefault(s => s.MoveTarget is not null);
+        var (hasSeenRequest, isCancelled) = (false, false);
         string? WhyNotDone(ClusterStatus status)
         {
             var isRequested = _primary.Together.Any(s => s.MoveTarget?.Value == node);
@@ -77,11 +79,48 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
             if (hasSeenRequest && !isRequested && _primary.Record?.Last.At == before && _primary.Record?.Move is null)
                 throw _primary.Failed($"the move was cancelled, and {database.Primary} stays the primary");
             hasSeenRequest |= isRequested;
-            return _primary.WhyNotServing(status, node);
+            if (HasPrimaryStopped(before))
+                job.Cancellation.Answer(JobCancellation.TooLate);
+            isCancelled = hasSeenRequest && job.Cancellation.IsRequested;
+            return isCancelled ? null : _primary.WhyNotServing(status, node);
         }
-        return _primary.WhileRequestedAsync(MoveTo(node), end: new ResourceMoveRequest(Slot, Target: null), () =>
-            job.UntilAsync(PrimarySteps.ServingTimeout, WhyNotDone)
+        try
+        {
+            await _primary.WhileRequestedAsync(MoveTo(node), end: new ResourceMoveRequest(Slot, Target: null), () =>
+                job.UntilAsync(PrimarySteps.ServingTimeout, WhyNotDone)
+            );
+            if (isCancelled)
+                await TakeBackAsync(before, pin);
+        }
+        catch (JobException e)
+        {
+            job.Cancellation.Answer(e.Message);
+            throw;
+        }
+        job.Cancellation.PassPointOfNoReturn();
+    }
+
+    private bool HasPrimaryStopped(LogIndex? promotion) =>
+        _primary.Record is not { AwaitsPrimary: false } record || record.Last.At != promotion;
+
+    /// <summary>Waits for the outcome of a withdrawn move, which the primary may have made all the same.</summary>
+    /// <param name="pin">The slot with the operator's move that this one has replaced; null: there was none.</param>
+    private async Task TakeBackAsync(LogIndex? promotion, SlotState? pin)
+    {
+        await job.UntilAsync(PrimarySteps.ServingTimeout, status =>
+            _primary.Together.Any(s => s.MoveTarget is not null)
+            || _primary.Record?.Move is not null
+            || job.LineIn(status) is not { IsListInForce: true, MovesTo: null }
+                ? "the primary has not ended the move"
+                : _primary.WhyNotServing(status, node: null)
         );
+        if (HasPrimaryStopped(promotion))
+            job.Cancellation.Answer(JobCancellation.TooLate);
+        else if (pin is not null)
+        {
+            var end = pin.MoveNote?.Until is { } until ? new RequestEnd(until) : null;
+            await job.CommandAsync(new ResourceMoveRequest(Slot, pin.MoveTarget?.Value) { End = end });
+        }
     }
 
     /// <summary>The request to the leader. It expires, so that it does not stay behind if this daemon ends.</summary>

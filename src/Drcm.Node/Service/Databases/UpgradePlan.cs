@@ -93,13 +93,21 @@ internal sealed class UpgradePlan : IJobPlan
         if (_facts.Count == 0)
             await InspectAsync();
         foreach (var node in Replicas.Prepend(_primary))
-            yield return new($"{node} makes the empty cluster {Cluster}, and checks it.", () => PrepareAsync(node));
+        {
+            yield return new($"{node} makes the empty cluster {Cluster}, and checks it.", () => PrepareAsync(node))
+            {
+                UndoAsync = () => DiscardAsync(node),
+            };
+        }
         if (_isCheck)
         {
             yield return new("The nodes remove these clusters.", DiscardAsync);
             yield break;
         }
-        yield return new(string.Join('\n', Warnings.Concat(Plan)), UpgradeAsync);
+        yield return new(string.Join('\n', Warnings.Concat(Plan)), UpgradeAsync)
+        {
+            UndoAsync = _ofPrimary.UntilServingAsync,
+        };
         yield return new($"{_primary} becomes the primary.", _ofPrimary.UntilServingAsync);
     }
 
@@ -182,11 +190,14 @@ internal sealed class UpgradePlan : IJobPlan
             throw NotYet($"an operator has stopped {_row.Id} meanwhile");
         if (Record?.Last.At.Value != _goal.After)
             throw NotYet("the primary has changed meanwhile; repeat the command");
+        _job.Cancellation.ThrowIfRequested();
         try
         {
             await _ofPrimary.WhileStoppedAsync(async () =>
             {
+                _job.Cancellation.ThrowIfRequested();
                 _upgraded = await OnAsync(_primary, NodeJobStep.Upgrade);
+                _job.Cancellation.PassPointOfNoReturn();
                 await _job.CommandAsync(
                     new DatabaseUpgradedRequest(
                         _row.Id.Nickname,

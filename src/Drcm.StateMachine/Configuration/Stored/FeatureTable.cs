@@ -84,6 +84,7 @@ public static class FeatureTable
             d.Resources.Any(r => r is IpAddressDefinition { HasSeveral: true })
         ),
         new(FeatureLevel.Fifth, "the comparison of the default gateways of a pair"),
+        new(FeatureLevel.Fifth, "the steps of a job that cancel it, or pause the clients for an upgrade"),
         new(FeatureLevel.Fifth, "data in the state that nodes have set aside"),
         new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))

@@ -8,6 +8,9 @@ public static class DatabaseJobs
     public const string Switchover = "switchover";
     public const string Reinit = "reinit";
 
+    /// <summary>Cancels the other jobs of the database.</summary>
+    public const string Cancel = "cancel";
+
     /// <summary>Restores to the time in <c>at</c>, or opens the folder in <c>file</c>, and replaces nothing.</summary>
     public const string Restore = "restore";
 

@@ -57,6 +57,7 @@ internal static class JsonFields
         ("drcm postgres accept-loss", ControlJson.Default.CommandAnswer),
         ("drcm postgres accept-loss: --dry-run", ControlJson.Default.ForecastAnswer),
         ("drcm postgres accept-loss: --wait", ControlJson.Default.WaitedAnswer),
+        ("drcm postgres cancel", ControlJson.Default.CommandAnswer),
         ("drcm postgres init: --dry-run", ControlJson.Default.PostgresPlan),
         ("drcm postgres reinit", ControlJson.Default.CommandAnswer),
         ("drcm postgres reload", ControlJson.Default.CommandAnswer),

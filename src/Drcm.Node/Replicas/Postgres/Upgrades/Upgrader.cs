@@ -47,7 +47,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         WithNewClusterLockAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_disposal.Token));
 
     /// <summary>Creates the empty cluster and runs <c>pg_upgrade --check</c>, while the database serves.</summary>
-    public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) =>
+    public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal, CancellationToken cancellationToken) =>
         WithNewClusterLockAsync(async () =>
         {
             var places = PlacesOf(goal);
@@ -62,8 +62,10 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
             var (files, role) = await cluster.MakeAsync(_disposal.Token);
             var pgUpgrade = new PgUpgrade(_files, files, places.Work, role);
             await pgUpgrade.CheckAsync(_disposal.Token);
+            // The programs above are not cancelled: a cluster that is half made would look as if somebody had used it.
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(_disposal.Token, cancellationToken);
             if (ControlFile.Of(_files).IsPrimary)
-                await pgUpgrade.TrySchemaAsync(Folders, _disposal.Token);
+                await pgUpgrade.TrySchemaAsync(Folders, end.Token);
             // Without drcm's settings, the empty cluster cannot be mistaken for this node's data of the database.
             DatabaseSettings.Remove(files);
             _prepared = new Prepared(goal, files, pgUpgrade);
@@ -74,13 +76,16 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         });
 
     /// <summary>Waits for the primary to stop, verifies that its data are current, and upgrades them.</summary>
-    public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) =>
+    public Task<UpgradeFacts> RunAsync(UpgradeGoal goal, CancellationToken cancellationToken) =>
         WithNewClusterLockAsync(async () =>
         {
             if (_prepared is not { } prepared || prepared.Goal != goal || _stateFile.Note is not { Copy: "" } note)
                 throw new DatabaseException("its daemon has restarted since the checks");
             _prepared = null;
-            var cancellation = _cancelUpgrade = CancellationTokenSource.CreateLinkedTokenSource(_disposal.Token);
+            var cancellation = _cancelUpgrade = CancellationTokenSource.CreateLinkedTokenSource(
+                _disposal.Token,
+                cancellationToken
+            );
             var began = context.Time.GetTimestamp();
             while (stoppedAfter() is null && context.Time.GetElapsedTime(began) < StopTimeout)
                 await Task.Delay(PollInterval, context.Time, cancellation.Token);
