@@ -14,6 +14,9 @@ namespace Drcm.Node.Replicas.Databases;
 /// <param name="IsReachable">The database and the addresses of its group have started on the promoted node.</param>
 internal sealed record SwitchoverFacts(DatabaseDefinition Row, Promotion Last, bool IsReachable, bool IsMaintained)
 {
+    /// <summary>A job, such as an upgrade, has stopped the database, and will start it again.</summary>
+    public bool IsStoppedByJob { get; init; }
+
     /// <returns>Null: the database is not initialised, or is no longer configured.</returns>
     public static SwitchoverFacts? Of(ClusterState state, ResourceId id, NodeId self)
     {
@@ -33,6 +36,9 @@ internal sealed record SwitchoverFacts(DatabaseDefinition Row, Promotion Last, b
                     && slot.Owner == database.Last.Node
                 )
             );
-        return new((DatabaseDefinition)own.Resource, database.Last, isReachable, Maintenance.Covers(state, id, self));
+        return new((DatabaseDefinition)own.Resource, database.Last, isReachable, Maintenance.Covers(state, id, self))
+        {
+            IsStoppedByJob = Stops.By(state, own.Id)?.StopNote?.Job is not null,
+        };
     }
 }

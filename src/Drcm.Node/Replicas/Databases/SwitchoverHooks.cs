@@ -115,6 +115,17 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
         }
     }
 
+    /// <summary>Runs <c>before_move</c> for a stop that a job is about to request. Nothing has to follow:
+    /// <c>after_move</c> runs for the next primary, or after <see cref="ReachTimeout"/> without such a stop.</summary>
+    /// <exception cref="OperationCanceledException">Cancelled. <c>after_move</c> runs at once.</exception>
+    public async Task PauseForStopAsync(CancellationToken cancellationToken)
+    {
+        var pause = BeginAsync(cancellationToken);
+        await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        End(isSwitchedOver: pause.IsCompletedSuccessfully);
+        await pause;
+    }
+
     /// <summary>Kills the running hook, if there is one.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -145,6 +156,8 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
         var isPrimaryReady = facts.IsReachable && facts.Last != due.StoppedPromotion && (_isPrimary || !isPromotedHere);
         if (command.Length == 0)
             (_dueAfterMove, Problem) = (null, null);
+        else if (facts.IsStoppedByJob && due.StoppedPromotion is not null)
+            _dueAfterMove = due with { Since = time.GetTimestamp() };
         else if (time.GetElapsedTime(due.Since) >= (due.RetryDelay ?? (isPrimaryReady ? TimeSpan.Zero : ReachTimeout)))
         {
             var running = _dueAfterMove = due with { IsRunning = true };

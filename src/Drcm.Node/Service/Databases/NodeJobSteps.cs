@@ -127,6 +127,7 @@ internal sealed class NodeJobSteps
                     NodeJobStep.Flush => copy.FlushAsync(interruption),
                     NodeJobStep.Archive => copy.Restorer.ArchiveAsync(question.Rehearsal, interruption),
                     NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
+                    NodeJobStep.PauseClients => copy.Hooks.PauseForStopAsync(interruption),
                     _ => Task.CompletedTask,
                 }
             );
@@ -189,6 +190,7 @@ internal enum NodeJobStep
 
     /// <summary>Cancels the job that the request names, on the node that runs it.</summary>
     CancelJob,
+    PauseClients,
 }
 
 /// <param name="Title">Names the job for people.</param>

@@ -67,11 +67,14 @@ internal sealed class UpgradePlan : IJobPlan
 
     private bool IsDecided => _upgraded is { } upgraded && Record?.Loss?.Copy == upgraded.Copy;
 
+    private bool PausesClients => _row.BeforeMove.Length > 0 && _job.State.Level >= FeatureLevel.Fifth;
+
     private string Undecided => $"{_row.Id} continues with {_row.Cluster}";
 
     private string[] Plan =>
         [
-            $"All servers stop, and {_primary} upgrades its data: clients get errors. "
+            $"All servers stop, and {_primary} upgrades its data: clients get errors"
+                + (PausesClients ? ", unless before_move pauses them. " : ". ")
                 + $"After a failure, {Undecided}.",
             $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
             Replicas.Length == 0
@@ -191,6 +194,8 @@ internal sealed class UpgradePlan : IJobPlan
         if (Record?.Last.At.Value != _goal.After)
             throw NotYet("the primary has changed meanwhile; repeat the command");
         _job.Cancellation.ThrowIfRequested();
+        if (PausesClients)
+            await _job.OnAsync(_primary, NodeJobStep.PauseClients);
         try
         {
             await _ofPrimary.WhileStoppedAsync(async () =>

@@ -109,6 +109,31 @@ public sealed class MajorUpgradeStories
     }
 
     [Fact]
+    public async Task Upgrade_IsCancelledThenMade_NoClientOfPgbouncerHasAnError()
+    {
+        Assert.SkipUnless(File.Exists(PooledPostgresStories.Program), "pgbouncer is not installed");
+        await using var shop = await BeginAsync(
+            site: $"(\n{PooledPostgresStories.Site}\n)",
+            options: PooledPostgresStories.Options
+        );
+        await using var client = new PooledClient(shop.Hosts.Network, PooledPostgresStories.Pooler, 100_000_000);
+        await client.UntilRowAsync(Test);
+        await UntilLinkedAsync(shop, shop[2]);
+
+        await ShopCluster.RunAsync(shop[3], "drcm postgres cancel shop");
+
+        foreach (var daemon in shop.Hosts.Daemons)
+            await ShopCluster.RunAsync(daemon, $"[ ! -e {NewData} ]");
+        await AllRunAsync(shop, Former);
+        await client.UntilRowAsync(Test);
+        await ShopCluster.RunAsync(shop[1], $"rm {Hook}; {Upgrade} --yes");
+        await client.UntilRowAsync(Test);
+        await client.EndAsync(Test);
+        await AllRunAsync(shop, Version);
+        await shop.NoRowIsLostAsync();
+    }
+
+    [Fact]
     public async Task Upgrade_TheArchiveHangs_Ends()
     {
         const string flag = "/var/copied/hang";
@@ -269,12 +294,14 @@ public sealed class MajorUpgradeStories
     private static async Task<ShopCluster> BeginAsync(
         ClusterTiming? timing = null,
         string cluster = ShopCluster.Data,
-        string site = ""
+        string site = "",
+        string options = "sync=available"
     )
     {
         Assert.SkipWhen(Newer is null, $"needs PostgreSQL {Version} in {Variable}: see .ci/full");
         var shop = await ShopCluster.StartAsync(
             timing ?? ClusterTiming.Calm,
+            options,
             site: $"{site}\n{Install}",
             cluster: cluster
         );

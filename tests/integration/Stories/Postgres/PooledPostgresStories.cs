@@ -8,10 +8,10 @@ namespace Drcm.Integration.Tests.Stories.Postgres;
 /// <summary>Clients write through a pgbouncer on node3, which <c>before_move</c> pauses.</summary>
 public sealed class PooledPostgresStories
 {
-    private const string Program = "/usr/sbin/pgbouncer";
+    internal const string Program = "/usr/sbin/pgbouncer";
     private const int RowsPerClient = 100_000_000;
 
-    private static readonly IPEndPoint Pooler = new(IPAddress.Parse("10.88.0.13"), 6432);
+    internal static readonly IPEndPoint Pooler = new(IPAddress.Parse("10.88.0.13"), 6432);
 
     /// <summary>While a host has this file, its <c>before_move</c> hangs after the pause.</summary>
     private const string Hangs = "/var/copied/hangs";
@@ -20,7 +20,11 @@ public sealed class PooledPostgresStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    private static string Site =>
+    internal static string Options =>
+        "before_move=/etc/drcm/pause, before_move_timeout=600, "
+        + $"after_move=/etc/drcm/pgbouncer.sh resume postgres postgres@{Pooler}";
+
+    internal static string Site =>
         $"""
             cp {RepositoryScripts.Root}/etc/utils/pgbouncer.sh /etc/drcm/
             cat >/etc/drcm/pause <<.
@@ -122,10 +126,7 @@ public sealed class PooledPostgresStories
     private static async Task<ShopCluster> BeginAsync(ClusterTiming timing)
     {
         Assert.SkipUnless(File.Exists(Program), "pgbouncer is not installed");
-        var options =
-            "before_move=/etc/drcm/pause, before_move_timeout=600, "
-            + $"after_move=/etc/drcm/pgbouncer.sh resume postgres postgres@{Pooler}";
-        var shop = await ShopCluster.StartAsync(timing, options, Site);
+        var shop = await ShopCluster.StartAsync(timing, Options, Site);
         await shop.Hosts.ReadyAsync(shop.BeginAsync);
         return shop;
     }

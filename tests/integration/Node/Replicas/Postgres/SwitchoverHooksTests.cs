@@ -49,6 +49,23 @@ public sealed class SwitchoverHooksTests : IAsyncDisposable
         await UntilAsync("after_move a", "before_move a", "after_move b");
     }
 
+    [Theory]
+    [InlineData(true, "after_move b")]
+    [InlineData(false, "after_move a")]
+    public async Task PauseForStopAsync_MuchTimePasses_ClientsWaitOnlyDuringTheStop(bool isStopped, string resumed)
+    {
+        await ServeAsync();
+        await _commands.PauseForStopAsync(Test);
+        var promotion = new Promotion(new(1), A, "copy", default);
+        _commands.Follow(new(_row, promotion, IsReachable: true, IsMaintained: false) { IsStoppedByJob = isStopped });
+
+        _clock.Pass(10 * SwitchoverHooks.ReachTimeout);
+        _commands.See(isPrimary: false);
+        Follow(B, at: 2);
+
+        await UntilAsync("after_move a", "before_move a", resumed);
+    }
+
     [Fact]
     public async Task End_NoPrimaryFollows_LetsClientsGoAtLast()
     {
