@@ -14,7 +14,7 @@ set_up_repository() {
     printf '%s\n' 'StrictHostKeyChecking no' 'UserKnownHostsFile /dev/null' 'LogLevel ERROR' 'ServerAliveInterval 5' |
         put $folder/config 1
     for k in $(seq 2 "$repository"); do on 1 tar -cP $folder | on "$k" tar -xP; done
-    for k in $(seq "$repository"); do on "$k" systemctl start ssh; done
+    for k in $(seq "$repository"); do on "$k" systemctl -q enable --now ssh; done
     on "$repository" install -d -o postgres -g postgres /mnt/backups
     shown "$daily" Backups | sed "s|/17/|/$version/|" >"$work/pgbackrest.conf"
     sed "1a start-fast=y\ncompress-type=lz4\nrepo1-bundle=y

@@ -138,12 +138,12 @@ install_newer() {
 # Its major version; empty without that variable.
 newer=${DRCM_NEWER_POSTGRES:+$("$DRCM_NEWER_POSTGRES/bin/pg_config" --version | sed -E 's/[^0-9]*([0-9]+).*/\1/')}
 
-# start_pgbouncer SERVER: on host 3.
+# start_pgbouncer SERVER [ENTRY]: on host 3.
 start_pgbouncer() {
     local k
     put /etc/pgbouncer/pgbouncer.ini 3 <<INI
 [databases]
-shop = host=$1
+${2:-shop} = host=$1
 [pgbouncer]
 listen_addr = $net.13
 auth_type = scram-sha-256

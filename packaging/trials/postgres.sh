@@ -8,7 +8,8 @@
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and steps are called by name.
 set -euo pipefail
 # In the order in which they run. Each begins with a healthy cluster and the primary on n1.
-steps=(settings restart switchover reinit pgbouncer tablespace tls backup backrest rehearse restore upgrade slots remote)
+steps=(settings restart switchover reinit pgbouncer tablespace tls backup backrest rehearse restore
+    cancel recovery upgrade slots remote)
 usage="postgres.sh [--steps NAME,...] PACKAGE.deb; the steps are: ${steps[*]}"
 # shellcheck source=packaging/trials/chosen-steps.sh
 . "$(dirname "$0")/chosen-steps.sh"
@@ -20,6 +21,8 @@ package=$(readlink -f "${1:?$usage}")
 . "$root/packaging/trials/postgres-record.sh"
 # shellcheck source=packaging/trials/postgres-backups.sh
 . "$root/packaging/trials/postgres-backups.sh"
+# shellcheck source=packaging/trials/postgres-interruptions.sh
+. "$root/packaging/trials/postgres-interruptions.sh"
 
 figures=()
 
@@ -244,7 +247,7 @@ step_restore() {
 # What the upgrade has to refuse, it refuses while the database serves.
 step_upgrade() {
     local upgrade="drcm postgres upgrade shop $newer" checksum='select sum(hashtext(orders::text)) from orders'
-    local before began
+    local before began from=${#background[@]}
     before=$(sql 1 "$checksum")
     if prints fast sql 1 'select spcname from pg_tablespace'; then
         typed 3 "$upgrade --yes" tablespace 1234
@@ -256,12 +259,24 @@ step_upgrade() {
         typed 3 "$upgrade --yes" 'pgBackRest .* cannot archive' 1234
         stop_archiving
     fi
+    sql 1 'create view outdated as select checkpoints_timed from pg_stat_bgwriter'
+    typed 3 "$upgrade --yes" 'rejects VIEW public.outdated' 1234
+    sql 1 'drop view outdated'
     measured 'upgrades that are refused, and their remedies'
     back_to_n1
 
     typed 3 "$upgrade --check" 'All checks have passed'
+    start_pgbouncer "$address" '*'
+    printf '[CM_OPTIONS]\npostgres:shop, before_move_timeout=10\n' | add_rows
+    pause_pgbouncer_in_moves
+    start_writer upgrading "host=$net.13 port=6432"
+    cancelled 1 "/usr/lib/postgresql/$newer/bin/pg_restore" '*--create*' "upgrade shop $newer --yes"
+    measured '`cancel` in the middle of `pg_upgrade`'
     began=$SECONDS
     typed 3 "$upgrade --yes"
+    until_writes upgrading
+    stop_writers "$from"
+    ! grep -m 1 ' error ' "$work/upgrading.record" || fail "the client of pgbouncer got an error"
     sed -i "s|$version/main|$newer/main|" "$work/rows/[CM_POSTGRES]"
     version=$newer
     until_all_answer "select current_setting('server_version_num')::int / 10000" "$newer"
@@ -270,6 +285,8 @@ step_upgrade() {
     measured "\`upgrade\` from $installed to $newer" "on all nodes after $((SECONDS - began)) s"
     switch_to 2
     measured '`switchover` to a copy of the new version'
+    remove_rows _move
+    apply
     back_to_n1
 }
 
