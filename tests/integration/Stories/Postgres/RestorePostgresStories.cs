@@ -49,6 +49,34 @@ public sealed class RestorePostgresStories : IDisposable
 
     [Full]
     [Fact]
+    public async Task Restore_IsCancelledInItsReplay_LeavesNeitherFolderNorServer()
+    {
+        await using var shop = await BeginAsync();
+        var time = await InsertAsync(shop[1], 1);
+        await ShopCluster.RunAsync(
+            shop[2],
+            """
+            cp /usr/bin/pgbackrest /var/copied/pgbackrest
+            cat >/var/copied/slow <<'.'
+            #!/bin/bash
+            [[ $* != *archive-get* ]] || { touch /var/copied/hangs; exec sleep 3600; }
+            exec -a /usr/bin/pgbackrest /var/copied/pgbackrest "$@"
+            .
+            chmod 755 /var/copied/slow /var/copied/pgbackrest
+            mount --bind /var/copied/slow /usr/bin/pgbackrest
+            """
+        );
+        var job = ShopCluster.RunAsync(shop[2], $"! drcm postgres restore shop --to '{time}' --yes 2>&1");
+        await ShopCluster.RunAsync(shop[2], "until [ -e /var/copied/hangs ]; do sleep 0.05; done");
+
+        await ShopCluster.RunAsync(shop[2], $"drcm postgres cancel shop; [ ! -e {Restored} ]");
+
+        Assert.Contains("has cancelled the command", await job, StringComparison.Ordinal);
+        Assert.Empty(await shop.EventsAsync("database.stopped"));
+    }
+
+    [Full]
+    [Fact]
     public async Task Restore_WhatCannotWork_IsRefusedAndTheDatabaseServesOn()
     {
         await using var shop = await BeginAsync();
