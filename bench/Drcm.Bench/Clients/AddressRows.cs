@@ -16,8 +16,7 @@ internal sealed class AddressRows(Figures figures, int runs)
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(8);
 
-    public Task WaitingAsync(bool isPlanned) =>
-        CompareAsync(runs, async contender =>
+    public Task WaitingAsync(bool isPlanned) => CompareAsync(runs, async contender =>
         {
             using var clients = new WaitingClients(contender);
             await clients.ConnectAsync(1);
@@ -31,8 +30,7 @@ internal sealed class AddressRows(Figures figures, int runs)
             figures.Add(contender, "a waiting client is told, s after the first answer", told);
         });
 
-    public Task ConnectionsAsync() =>
-        CompareAsync(runs, async contender =>
+    public Task ConnectionsAsync() => CompareAsync(runs, async contender =>
         {
             var without = await CostsAsync(contender, WarmUp);
             using var clients = new WaitingClients(contender);
@@ -51,8 +49,7 @@ internal sealed class AddressRows(Figures figures, int runs)
         });
 
     /// <summary>Lengthens the pause until one of the runs stops or moves the address.</summary>
-    public Task PauseAsync() =>
-        CompareAsync(1, async contender =>
+    public Task PauseAsync() => CompareAsync(1, async contender =>
         {
             const int pauseMaxMs = 5000;
             var (ms, stepMs) = contender is DrcmContender ? (600, 100) : (2000, 250);

@@ -31,8 +31,7 @@ internal sealed class AddressQuestion(IPAddress address, TimeSpan interval, Canc
     /// <summary>Hardware address of the host that has the address; null: none has.</summary>
     public TaskCompletionSource<byte[]?> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private bool IsAllSent =>
-        _hosts.Count == 0 ? _broadcasts >= BroadcastRounds : _hosts[^1].Questions >= DirectRounds;
+    private bool IsAllSent => _hosts.Count == 0 ? _broadcasts >= BroadcastRounds : _hosts[^1].Questions >= DirectRounds;
 
     /// <summary>A host has answered, none has answered in time, or the caller has cancelled the question.</summary>
     public bool IsOver(TimeSpan now)

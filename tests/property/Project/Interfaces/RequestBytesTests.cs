@@ -138,13 +138,23 @@ public sealed class RequestBytesTests
         (
             new RestoreRequest("db", "restore_rehearse", null, null)
             {
-                Options = new() { Lsn = "0/1", Xid = "7", Point = "a=b", Backup = "F", Repository = "2" },
+                Options = new()
+                {
+                    Lsn = "0/1",
+                    Xid = "7",
+                    Point = "a=b",
+                    Backup = "F",
+                    Repository = "2",
+                },
             },
             "database_job resource='db' type='restore_rehearse' "
                 + "words=['lsn=0/1','xid=7','point=a=b','backup=F','repo=2']"
         ),
         (
-            new RestoreRequest("db", "restore", null, null) { Options = new() { Unchecked = "a", IsInspected = true } },
+            new RestoreRequest("db", "restore", null, null)
+            {
+                Options = new() { Unchecked = "a", IsInspected = true },
+            },
             "database_job resource='db' type='restore' words=['unchecked=a','inspected=yes']"
         ),
         (

@@ -109,9 +109,11 @@ internal sealed class SchemaTrial(DatabaseFiles oldCluster, DatabaseFiles newClu
         )
             return null;
         string? LastAfter(string start) =>
-            newCluster.Owner.Read(() =>
-                File.ReadLines(Script).Take(line).LastOrDefault(l => l.StartsWith(start, StringComparison.Ordinal))
-            )?[start.Length..];
+            newCluster
+                .Owner.Read(() =>
+                    File.ReadLines(Script).Take(line).LastOrDefault(l => l.StartsWith(start, StringComparison.Ordinal))
+                )
+                ?[start.Length..];
         var what = LastAfter("-- Name: ")?.Split(["; Type: ", "; Schema: ", "; Owner: "], StringSplitOptions.None)
             is [var name, var kind, var schema, ..]
             ? $"{kind} {(schema == "-" ? "" : $"{schema}.")}{name}"

@@ -29,7 +29,8 @@ internal sealed class OpenConnections : IDisposable
     /// <summary>Clients whose wait has ended.</summary>
     public int Told => _pairs.Count(pair => pair.Client.Poll(0, SelectMode.SelectRead));
 
-    public void Open(IPAddress address, int count = 1) => _ = _client.Within(() =>
+    public void Open(IPAddress address, int count = 1) =>
+        _ = _client.Within(() =>
         {
             var to = address.IsIPv6LinkLocal
                 ? new IPAddress(address.GetAddressBytes(), NetlinkAddresses.IndexOf("eth0"))

@@ -66,7 +66,13 @@ internal sealed class TwoKeepers : IPeerRequests, IAsyncDisposable
             ),
             Slots = ClusterState.Empty.Slots.Add(
                 Slot,
-                new SlotState { Id = Slot, Phase = SlotPhase.Started, Owner = First, Token = Token }
+                new SlotState
+                {
+                    Id = Slot,
+                    Phase = SlotPhase.Started,
+                    Owner = First,
+                    Token = Token,
+                }
             ),
         };
 

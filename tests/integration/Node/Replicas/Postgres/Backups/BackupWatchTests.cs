@@ -52,11 +52,17 @@ public sealed class BackupWatchTests : IDisposable
 
         Assert.Equal(expected, await AskAsync($"cat <<'.'\nWARN: old\n{info.ReplaceLineEndings("")}\n.\n"));
         Assert.Equal(
-            expected with { Error = "pgbackrest: --stanza=shop info refuses ***" },
+            expected with
+            {
+                Error = "pgbackrest: --stanza=shop info refuses ***",
+            },
             await AskAsync("echo ERROR: $1 $2 refuses $PGBACKREST_REPO1_CIPHER_PASS; exit 1")
         );
         Assert.Equal(
-            expected with { Error = "drcm cannot read the output of pgbackrest info --output=json" },
+            expected with
+            {
+                Error = "drcm cannot read the output of pgbackrest info --output=json",
+            },
             await AskAsync("echo '[{}]'")
         );
     }
