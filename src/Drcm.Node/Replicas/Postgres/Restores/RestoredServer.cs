@@ -26,13 +26,13 @@ internal sealed class RestoredServer
 
     private const string ReplayStateQuery = """
         select pg_is_in_recovery(), (select wait_event from pg_stat_activity where backend_type = 'startup'),
-            date_trunc('milliseconds', pg_last_xact_replay_timestamp())
+            date_trunc('milliseconds', pg_last_xact_replay_timestamp()), pg_last_wal_replay_lsn()
         """;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>Timeout for the replay of one WAL file, while the server accepts no session.</summary>
+    /// <summary>Timeout for fetching one WAL file. Until the server accepts sessions, it includes the replay.</summary>
     private static readonly TimeSpan FileTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly string[] RecoverySettingNames =
@@ -71,6 +71,9 @@ internal sealed class RestoredServer
 
     private string[] SettingLines => Files.Owner.TextOf(Files.OwnSettings).Split('\n');
 
+    private bool IsFetching =>
+        Postmaster.Titles(Files).Any(title => title.Contains("startup waiting for", StringComparison.Ordinal));
+
     private string RecoverySignal => Path.Combine(Files.Data, "recovery.signal");
 
     /// <summary>The settings that isolate the server, for its command line. They override all files, also
@@ -91,6 +94,9 @@ internal sealed class RestoredServer
             "default_transaction_read_only=on",
             "hot_standby=on",
             "recovery_target_action=pause",
+            $"{ReplayHolds.Delay}=0",
+            // The server shows the end of the archive only if a failed fetch takes less time than this.
+            "wal_retrieve_retry_interval=30s",
             "wal_log_hints=on",
             "shared_buffers=128MB",
             "huge_pages=off",
@@ -121,6 +127,7 @@ internal sealed class RestoredServer
     public async Task<string?> OpenAsync(Func<string, Task> say, CancellationToken cancellationToken)
     {
         var (reportedAt, hasTarget) = (_live.Time.GetTimestamp(), PendingRecoverySettings().Any(IsTarget));
+        (string? Position, long At) progress = (null, reportedAt);
         await using var local = new LocalSession(Files);
         for (var starts = 0; ; await Task.Delay(PollInterval, _live.Time, cancellationToken))
         {
@@ -129,7 +136,7 @@ internal sealed class RestoredServer
             var session = await local.GetAsync(cancellationToken);
             if (
                 await session.AskAsync(ReplayStateQuery, cancellationToken)
-                is not [[var isReplica, var waitEvent, var lastCommitTime]]
+                is not [[var isReplica, var waitEvent, var lastCommitTime, var position]]
             )
                 continue;
             // A limit such as max_connections is too low for the WAL. The next start raises it.
@@ -139,6 +146,10 @@ internal sealed class RestoredServer
                 return lastCommitTime;
             else if (waitEvent == "RecoveryRetrieveRetryInterval")
                 return hasTarget ? throw new DatabaseException(WhyTargetNotReached(lastCommitTime)) : lastCommitTime;
+            if (position != progress.Position)
+                progress = (position, _live.Time.GetTimestamp());
+            else if (_live.Time.GetElapsedTime(progress.At) > FileTimeout && IsFetching)
+                throw new DatabaseException($"the archive does not deliver the WAL after {position}; see {Files.Log}");
             if (lastCommitTime is null || _live.Time.GetElapsedTime(reportedAt) < ProgressInterval)
                 continue;
             await say($"It has the commits up to {lastCommitTime}.");

@@ -157,6 +157,8 @@ public sealed class RestorerTests : IAsyncDisposable
         var archive = $"""
             fsync = off
             autovacuum = off
+            # A former delayed replica has left this.
+            recovery_min_apply_delay = 1h
             archive_mode = on
             archive_command = 'pgbackrest --config={shop.Beside("backrest.conf")} --stanza=shop archive-push %p'
 
