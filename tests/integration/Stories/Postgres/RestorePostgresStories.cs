@@ -53,21 +53,9 @@ public sealed class RestorePostgresStories : IDisposable
     {
         await using var shop = await BeginAsync();
         var time = await InsertAsync(shop[1], 1);
-        await ShopCluster.RunAsync(
-            shop[2],
-            """
-            cp /usr/bin/pgbackrest /var/copied/pgbackrest
-            cat >/var/copied/slow <<'.'
-            #!/bin/bash
-            [[ $* != *archive-get* ]] || { touch /var/copied/hangs; exec sleep 3600; }
-            exec -a /usr/bin/pgbackrest /var/copied/pgbackrest "$@"
-            .
-            chmod 755 /var/copied/slow /var/copied/pgbackrest
-            mount --bind /var/copied/slow /usr/bin/pgbackrest
-            """
-        );
+        await HangAtAsync(shop[2], "archive-get");
         var job = ShopCluster.RunAsync(shop[2], $"! drcm postgres restore shop --to '{time}' --yes 2>&1");
-        await ShopCluster.RunAsync(shop[2], "until [ -e /var/copied/hangs ]; do sleep 0.05; done");
+        await UntilHangsAsync(shop[2], job);
 
         await ShopCluster.RunAsync(shop[2], $"drcm postgres cancel shop; [ ! -e {Restored} ]");
 
@@ -109,24 +97,15 @@ public sealed class RestorePostgresStories : IDisposable
         await ShopCluster.RunAsync(shop[1], "sql 'create database crm'");
         var time = await InsertAsync(shop[1], 1);
         await ShopCluster.RunAsync(shop[1], "sql 'drop database crm'");
+        await HangAtAsync(shop[2], ".rehearsal");
+        var rehearsal = ShopCluster.RunAsync(shop[2], "! drcm postgres restore shop --rehearse 2>&1");
+        await UntilHangsAsync(shop[2], rehearsal);
 
-        // The rehearsal cannot end by itself, because it reads a file of the backup from a silent pipe.
-        var said = await ShopCluster.RunAsync(
-            shop[2],
-            $"""
-            file={_repository.FullName}/backup/shop/latest/pg_data/PG_VERSION.lz4
-            mv $file $file.real
-            mkfifo -m 644 $file
-            drcm postgres restore shop --rehearse 2>&1 &
-            exec 9>$file
-            mv $file.real $file
-            drcm postgres restore shop --to '{time}' --yes
-            wait
-            test ! -e $PGDATA.rehearsal
-            """
-        );
+        var said = await ShopCluster.RunAsync(shop[2], $"! drcm postgres restore shop --to '{time}' </dev/null 2>&1");
+        await ShopCluster.RunAsync(shop[2], $"drcm postgres restore shop --from {Restored} --yes");
 
-        Assert.Contains("the rehearsal has given way", said, StringComparison.Ordinal);
+        Assert.Contains("the rehearsal has given way", await rehearsal, StringComparison.Ordinal);
+        await ShopCluster.RunAsync(shop[2], "test ! -e $PGDATA.rehearsal");
         Assert.Contains("before the drop of the database crm", said, StringComparison.Ordinal);
         Assert.Equal("1", await RowsAsync(shop[2]));
         await ShopCluster.RunAsync(shop[2], "sql 'create database clone template crm'");
@@ -191,6 +170,30 @@ public sealed class RestorePostgresStories : IDisposable
 
     private static Task<string> RowsAsync(HostDaemon on) => ShopCluster.RunAsync(on, $"sql \"{Rows}\"");
 
+    /// <summary>Lets each call of pgBackRest hang that has this text in its arguments.</summary>
+    private static Task<string> HangAtAsync(HostDaemon on, string text) =>
+        ShopCluster.RunAsync(
+            on,
+            $$"""
+            cp /usr/bin/pgbackrest /var/copied/pgbackrest
+            cat >/var/copied/slow <<'.'
+            #!/bin/bash
+            [[ $* != *{{text}}* ]] || { touch /var/copied/hangs; exec sleep 3600; }
+            exec -a /usr/bin/pgbackrest /var/copied/pgbackrest "$@"
+            .
+            chmod 755 /var/copied/slow /var/copied/pgbackrest
+            mount --bind /var/copied/slow /usr/bin/pgbackrest
+            """
+        );
+
+    private static async Task UntilHangsAsync(HostDaemon on, Task<string> command)
+    {
+        var hang = ShopCluster.RunAsync(on, "until [ -e /var/copied/hangs ]; do sleep 0.2; done");
+        if (await Task.WhenAny(hang, command) == command)
+            Assert.Fail($"the command has ended too early: {await command}");
+        await hang;
+    }
+
     /// <returns>A whole second after that commit and before the next one.</returns>
     private static Task<string> InsertAsync(HostDaemon primary, int number) =>
         ShopCluster.RunAsync(
@@ -220,6 +223,8 @@ public sealed class RestorePostgresStories : IDisposable
             cat >/var/copied/pgbackrest.conf <<.
             [global]
             repo1-path={_repository.FullName}
+            # Otherwise each of a thousand files costs a flush, and a message between two processes.
+            repo1-bundle=y
             lock-path=/var/copied/lock
             log-level-file=off
             start-fast=y
