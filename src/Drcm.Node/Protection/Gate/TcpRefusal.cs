@@ -21,7 +21,11 @@ internal sealed class TcpRefusal(string table) : IDisposable
     private const ushort NewRule = (Tables << 8) | 6;
     private const ushort Create = NetlinkRequest.Request | NetlinkRequest.Create;
     private const int OwnedBySocket = 2;
+    private const int PreroutingHook = 0;
     private const int InputHook = 1;
+    private const int FibAddressType = 3;
+    private const int FibOfDestination = 2;
+    private const int LocalAddress = 2;
     private const int Register = 1;
     private const int MetaInterface = 4;
     private const int MetaFamily = 15;
@@ -31,31 +35,31 @@ internal sealed class TcpRefusal(string table) : IDisposable
     private const byte FamilyIPv4 = 2;
     private const byte FamilyIPv6 = 10;
     private const byte Tcp = 6;
-    private const string Chain = "in";
 
     private NetlinkSocket? _socket;
     private bool _hasTable;
 
     /// <summary>Refuses exactly these addresses.</summary>
+    /// <param name="leaving">Refused while the host has them.</param>
+    /// <param name="left">Refused while the host lacks them, for clients that still send to it.</param>
     /// <exception cref="IOException">The kernel cannot do that. No address is refused then.</exception>
-    public void Set(IReadOnlyCollection<InterfaceAddress> places)
+    public void Set(InterfaceAddress[] leaving, InterfaceAddress[] left)
     {
         var name = Attribute(1, Text(table));
         List<byte[]> changes = _hasTable ? [Message(DeleteTable, NetlinkRequest.Request, Inet, name)] : [];
-        if (places.Count > 0)
+        var needsTable = leaving.Length + left.Length > 0;
+        if (needsTable)
         {
-            var hook = Attribute(4, Number(1, InputHook), Number(2, 0));
             changes.Add(Message(NewTable, Create, Inet, name, Number(2, OwnedBySocket)));
-            changes.Add(Message(NewChain, Create, Inet, name, Attribute(3, Text(Chain)), hook));
-            foreach (var place in places.Take(AddressesMax))
-                changes.Add(Message(NewRule, Create, Inet, name, Attribute(2, Text(Chain)), Attribute(4, Rule(place))));
+            changes.AddRange(Chain("in", InputHook, leaving.Take(AddressesMax), []));
+            changes.AddRange(Chain("left", PreroutingHook, left.Take(AddressesMax - leaving.Length), NotLocal()));
         }
         if (changes.Count == 0)
             return;
         try
         {
             Commit(changes);
-            _hasTable = places.Count > 0;
+            _hasTable = needsTable;
         }
         catch (IOException)
         {
@@ -83,8 +87,27 @@ internal sealed class TcpRefusal(string table) : IDisposable
         throw new IOException($"nftables: {Posix.Describe(error.Errno)}");
     }
 
-    /// <summary><c>meta l4proto tcp ip daddr ADDRESS reject with tcp reset</c>.</summary>
-    private static byte[][] Rule(InterfaceAddress place)
+    private IEnumerable<byte[]> Chain(string chain, int hook, IEnumerable<InterfaceAddress> places, byte[][] condition)
+    {
+        var (name, at) = (Attribute(1, Text(table)), Attribute(4, Number(1, hook), Number(2, 0)));
+        yield return Message(NewChain, Create, Inet, name, Attribute(3, Text(chain)), at);
+        foreach (var rule in places.Select(place => Rule(place, condition)))
+            yield return Message(NewRule, Create, Inet, name, Attribute(2, Text(chain)), Attribute(4, rule));
+    }
+
+    /// <summary><c>fib daddr type != local</c>.</summary>
+    private static byte[][] NotLocal()
+    {
+        var local = Attribute(3, Attribute(1, BitConverter.GetBytes(LocalAddress)));
+        return
+        [
+            Expression("fib", Number(1, Register), Number(2, FibAddressType), Number(3, FibOfDestination)),
+            Expression("cmp", Number(1, Register), Number(2, 1), local),
+        ];
+    }
+
+    /// <summary><c>meta l4proto tcp ip daddr ADDRESS CONDITION reject with tcp reset</c>.</summary>
+    private static byte[][] Rule(InterfaceAddress place, byte[][] condition)
     {
         var address = place.Address.GetAddressBytes();
         var isFour = place.Address.AddressFamily == AddressFamily.InterNetwork;
@@ -97,6 +120,7 @@ internal sealed class TcpRefusal(string table) : IDisposable
             .. Meta(MetaProtocol, [Tcp]),
             Expression("payload", Number(1, Register), Number(2, NetworkHeader), offset, length),
             EqualTo(address),
+            .. condition,
             Expression("reject", Number(1, WithReset)),
         ];
     }

@@ -17,6 +17,14 @@ internal sealed partial class ConnectionKeeper
     private readonly ConcurrentQueue<Departure> _asked = new();
     private readonly List<Departure> _departures = [];
 
+    /// <summary>Addresses of databases that are refused after their removal too, until <see cref="_leftUntil"/>. Their
+    /// clients are trying again and again, so each would otherwise lose a SYN in the gap, and wait a second.</summary>
+    private readonly HashSet<InterfaceAddress> _left = [];
+    private TimeSpan _leftUntil = TimeSpan.MaxValue;
+
+    /// <summary>The time within which the next owner usually has announced an address.</summary>
+    internal TimeSpan GapMax { get; init; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Longest delay of a planned stop. The kernel resets 10,000 connections in about half of it.</summary>
     internal TimeSpan StopDelayMax { get; init; } = TimeSpan.FromMilliseconds(200);
 
@@ -59,13 +67,21 @@ internal sealed partial class ConnectionKeeper
             begun.ForEach(d => d.Place = ConnectionRules.PlaceOf(d.Row, host, isOf) ?? FormerPlace(d.Row, host));
             Collect(sockets, begun);
         });
-        if (WithClients(begun.Where(d => !d.Stopped.Task.IsCompleted)) is [_, ..] places)
+        var ofDatabases = begun.FindAll(d => d.Place is not null && ConnectionRules.IsOfDatabase(_state, d.Row.Id));
+        if (ofDatabases.Count > 0)
         {
-            Try(NotRefused, () => refusal.Set(WithClients(_departures)));
-            Try(NotReset, () => sockets.Destroy(places));
+            _left.UnionWith(ofDatabases.Select(d => d.Place!.Value));
+            _leftUntil = MonotonicClock.Now + GapMax;
         }
+        var places = WithClients(begun.Where(d => !d.Stopped.Task.IsCompleted));
+        if (places.Length + ofDatabases.Count > 0)
+            Refuse(refusal);
+        if (places.Length > 0)
+            Try(NotReset, () => sockets.Destroy(places));
         begun.ForEach(d => d.Reset.SetResult());
     }
+
+    private void Refuse(TcpRefusal refusal) => Try(NotRefused, () => refusal.Set(WithClients(_departures), [.. _left]));
 
     /// <summary>On a busy host, the stop may not have waited. The sockets outlive their address.</summary>
     private static InterfaceAddress? FormerPlace(IpAddressDefinition ip, ILookup<IPAddress, InterfaceAddress> host) =>
@@ -75,6 +91,12 @@ internal sealed partial class ConnectionKeeper
 
     private void EndDepartures(SocketTable sockets, TcpRefusal refusal)
     {
+        if (MonotonicClock.Now >= _leftUntil)
+        {
+            _left.Clear();
+            _leftUntil = TimeSpan.MaxValue;
+            Refuse(refusal);
+        }
         var ended = _departures.Where(d => d.Stopped.Task.IsCompleted).ToHashSet();
         if (_departures.RemoveAll(ended.Contains) == 0)
             return;
@@ -88,7 +110,7 @@ internal sealed partial class ConnectionKeeper
             Send(new ConnectionList(departure.Row.Id, departure.Token, RawAddress.Of(place.Address), connections));
         }
         if (wasRefused)
-            Try(NotRefused, () => refusal.Set(WithClients(_departures)));
+            Refuse(refusal);
     }
 
     private static void Collect(SocketTable sockets, IEnumerable<Departure> departures)

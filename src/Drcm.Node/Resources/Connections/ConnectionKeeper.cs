@@ -87,7 +87,7 @@ internal sealed partial class ConnectionKeeper(
             lock (_lock)
             {
                 var next = _rounds.TryPeek(out _, out var due) && due < _listAt ? due : _listAt;
-                var rest = next - MonotonicClock.Now;
+                var rest = (next < _leftUntil ? next : _leftUntil) - MonotonicClock.Now;
                 if (!_isWoken && rest > TimeSpan.Zero)
                     Monitor.Wait(_lock, rest + TimeSpan.FromMilliseconds(1));
                 _isWoken = false;

@@ -30,6 +30,11 @@ internal static class ConnectionRules
         );
     }
 
+    /// <summary>Whether an address moves together with a database.</summary>
+    public static bool IsOfDatabase(ClusterState state, ResourceId id) =>
+        state.Definition is { } definition
+        && Topology.Of(definition).Databases.Any(slot => slot.Unit.Members.Any(member => member.Id.Resource == id));
+
     /// <summary>Whether an address is stopped in order to run on another node. After any other stop it may start here
     /// again, and its connections then continue.</summary>
     /// <param name="hasBackup">Another node is ready for the address.</param>

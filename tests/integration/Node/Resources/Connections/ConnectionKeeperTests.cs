@@ -84,6 +84,32 @@ public sealed class ConnectionKeeperTests
         open.AssertWorks(^1);
     }
 
+    [Theory]
+    [InlineData(Four)]
+    [InlineData("fd88::100")]
+    public async Task Move_AddressOfADatabase_IsRefusedWhileNoHostHasIt(string address)
+    {
+        await using var keepers = await TwoKeepers.CreateAsync(address, hasDatabase: true);
+        using var open = new OpenConnections(keepers.Network.Client, keepers.Network.Hosts[0]);
+        // The client keeps sending to this host, however slow the test is.
+        await keepers.OnHostAsync(0, "ip link set eth0 address 02:00:00:00:00:77");
+        await keepers.OnClientAsync($"ip neighbour replace {address} lladdr 02:00:00:00:00:77 dev eth0");
+        var removing = keepers.Adding.Replace(" add ", " del ", StringComparison.Ordinal);
+        await keepers.StopAsync(Move, () => keepers.OnHostAsync(0, removing));
+        Assert.SkipWhen(
+            keepers.Log.Lines.Any(line => line.Contains("not supported", StringComparison.Ordinal)),
+            "this kernel cannot refuse connections"
+        );
+        Assert.Empty(keepers.Log.Lines);
+        var refusal = Assert.ThrowsAny<SocketException>(() => open.Open(keepers.Address));
+        Assert.Equal(SocketError.ConnectionRefused, refusal.SocketErrorCode);
+
+        var isLocal = $"ip route get {address} | grep -q ^local";
+        await keepers.OnHostAsync(0, $"{keepers.Adding} && until {isLocal}; do :; done");
+        open.Open(keepers.Address);
+        open.AssertWorks(0);
+    }
+
     [Fact]
     public async Task Stop_RestartOrEndOfLeaseOrOwnAddress_ResetsNothing()
     {

@@ -49,9 +49,9 @@ internal sealed class TwoKeepers : IPeerRequests, IAsyncDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    private ResourceDefinition Row => _state.Definition!.Resources[0];
+    private ResourceDefinition Row => _state.Definition!.Resources.First(row => row.Id == Slot.Resource);
 
-    private string Adding =>
+    public string Adding =>
         $"ip address add {Address}" + (Address.GetAddressBytes().Length == 4 ? "/24 dev eth0" : "/64 dev eth0 nodad");
 
     public static ClusterState State(IPAddress address, string more = "", int level = FeatureLevel.Fifth) =>
@@ -76,11 +76,12 @@ internal sealed class TwoKeepers : IPeerRequests, IAsyncDisposable
             ),
         };
 
-    public static async Task<TwoKeepers> CreateAsync(string text)
+    public static async Task<TwoKeepers> CreateAsync(string text, bool hasDatabase = false)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var address = IPAddress.Parse(text);
-        var keepers = new TwoKeepers(await TestNetwork.CreateAsync(2, Test), address, State(address));
+        var state = hasDatabase ? State(address) with { Definition = WithDatabase(address) } : State(address);
+        var keepers = new TwoKeepers(await TestNetwork.CreateAsync(2, Test), address, state);
         await keepers.OnClientAsync("ip address add fe80::2/64 dev eth0 nodad");
         await keepers.OnHostAsync(0, keepers.Adding);
         return keepers;
@@ -139,12 +140,20 @@ internal sealed class TwoKeepers : IPeerRequests, IAsyncDisposable
         Assert.All(_runs, run => Assert.Null(run.Exception));
     }
 
+    private static ClusterDefinition? WithDatabase(IPAddress address)
+    {
+        const string group = "\n[CM_POSTGRES]\nshop, 15/main\n[CM_GROUPS]\nv0, postgres:shop, ip:v0";
+        var text = ManyConfiguration.Text(ClusterTiming.Calm, [address]) + group;
+        return CmConfigReader.Read(text.Replace("floating_ip_addrs", "groups", StringComparison.Ordinal)).Definition;
+    }
+
     private ConnectionKeeper Start(NodeId node, TestHost host)
     {
         TimeSpan? LeaseEnd() => HasLease ? MonotonicClock.Now + Wait.Limit : null;
         var keeper = new ConnectionKeeper(node, "leaving", this, (ip, a) => a.IsOn(ip), LeaseEnd, Log)
         {
             StopDelayMax = Wait.Limit,
+            GapMax = Wait.Limit,
         };
         keeper.Follow(_state, []);
         host.Within(() => _runs.Add(keeper.RunAsync(_ending.Token)));
