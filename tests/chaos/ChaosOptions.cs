@@ -21,6 +21,9 @@ public sealed record ChaosOptions(
     /// <summary>Status and outages are compared with a client. That depends on times, so tests leave it out.</summary>
     public bool ChecksStatements { get; init; }
 
+    /// <summary>The rows allow the longer lease, and the run fails if the owner of the address lacks it.</summary>
+    public bool HasLongerLease { get; init; }
+
     /// <summary>The command that repeats this run.</summary>
     public string Replay =>
         string.Create(
@@ -29,5 +32,6 @@ public sealed record ChaosOptions(
                 + $"{Hosts} --seed {Seed}"
         )
         + (IsFast ? " --fast" : "")
+        + (HasLongerLease ? " --longer-lease" : "")
         + (Broken is null ? "" : " --break " + Broken);
 }

@@ -68,7 +68,8 @@ public sealed class ChaosRun : IAsyncDisposable
             variant is { IsForgetful: true } ? ClusterTiming.Calm
             : options.IsFast ? ClusterTiming.Fast
             : ClusterTiming.Default;
-        var file = ClusterFile.First(timing, options.Hosts, RowGroups.All);
+        var rows = options.HasLongerLease ? RowGroups.ForLongerLease : RowGroups.All;
+        var file = ClusterFile.First(timing, options.Hosts, rows);
         var empty = Directory.CreateTempSubdirectory("drcm-chaos-");
         try
         {
@@ -106,6 +107,13 @@ public sealed class ChaosRun : IAsyncDisposable
     private async Task<ChaosReport> RandomAsync(CancellationToken cancellationToken)
     {
         await SettleAsync("the start", cancellationToken);
+        if (_options.HasLongerLease)
+        {
+            using var eye = new HostEye(_cluster.Network.Hosts[0], []);
+            var usual = _cluster.Timing.DeadAfter * 2 / 3;
+            await _cluster.UntilAsync("node1 has the longer lease", () => eye.LeaseRest() > usual, cancellationToken);
+            Tell("-- node1 has the longer lease");
+        }
         using var asker = _cluster.Network.Client.Ask(RowGroups.Front);
         var schedule = new FaultSchedule(_options.Seed, _options.Hosts, _cluster.Timing.DeadAfter);
         var first = _file;

@@ -5,7 +5,7 @@ using Drcm.Chaos.Pairs;
 using Drcm.TestHosts;
 
 const string usage = """
-    Usage: Drcm.Chaos [--minutes M] [--hosts 3|5] [--seed N] [--fast] [--json] [--break NAME]
+    Usage: Drcm.Chaos [--minutes M] [--hosts 3|5] [--seed N] [--fast | --longer-lease] [--json] [--break NAME]
            Drcm.Chaos two-nodes [--only PART]... [--fast] [--write FILE]
            Drcm.Chaos database [--moves N] [--mount-seconds S]
            Drcm.Chaos postgres [--minutes M] [--seed N] [--only KIND]...
@@ -17,6 +17,7 @@ const string usage = """
       --hosts 3|5     default 3
       --seed N        of the faults (default: another one each time; it is printed)
       --fast          keep-alives every 20 ms and D = 200 ms; else the defaults, D = 1500 ms
+      --longer-lease  rows with which the nodes often have the longer lease; needs DRCM_PROGRAMS
       --json          the report as JSON; the steps go to stderr
       --break NAME    a product that is broken on purpose, with the one fault that shows it; --break list names them
 
@@ -31,6 +32,10 @@ if (args is [IdleGuard.Verb, var runDir])
 {
     return IdleGuard.Run(runDir);
 }
+
+// Native daemons get their priority as from the package.
+if (Environment.GetEnvironmentVariable("DRCM_PRIORITY") is null)
+    Environment.SetEnvironmentVariable("DRCM_PRIORITY", "realtime");
 
 // After Ctrl-C, everything on the hosts is ended before this program ends.
 using var end = new CancellationTokenSource();
@@ -82,6 +87,9 @@ for (var i = 0; i < args.Length; i++)
             return 0;
         case "--fast":
             options = options with { IsFast = true };
+            break;
+        case "--longer-lease":
+            options = options with { HasLongerLease = true };
             break;
         case "--json":
             json = true;

@@ -85,6 +85,11 @@ internal static class RowGroups
 
     public static ImmutableArray<RowGroup> All { get; } = [.. Fixed, .. Changing];
 
+    /// <summary>A script of the site rules out the longer lease on all nodes, and a crontab on its owner. Here, only a
+    /// changing row has such a script, and the first node has a crontab only after a fault.</summary>
+    public static ImmutableArray<RowGroup> ForLongerLease { get; } =
+    [.. All.Where(g => g.Name != "custom").Select(g => g.Name == "jobs" ? g with { Home = 2 } : g)];
+
     private static Row Member(Row row) => row with { Group = "store" };
 
     private static Row OnDisk => Service("db", Database, "stop_timeout=5, with=filesystem:disk");

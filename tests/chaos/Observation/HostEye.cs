@@ -68,7 +68,7 @@ internal sealed class HostEye : IDisposable
                 SightKind.Address or SightKind.AddressPlaced => placed[_placed[s]],
                 // Files survive a loss of power, but the jobs of a crontab run only while the host is on.
                 SightKind.CrontabFile => isOn && File.Exists(_places[s]),
-                SightKind.Crontab => isOn && File.Exists(_places[s]) && (hasLease ??= HasLease()),
+                SightKind.Crontab => isOn && File.Exists(_places[s]) && (hasLease ??= LeaseRest() > TimeSpan.Zero),
                 SightKind.Program => locks.IsLocked(_places[s]),
                 SightKind.Mount => mounts.IndexOf(_mounts[s]) >= 0,
             };
@@ -112,9 +112,9 @@ internal sealed class HostEye : IDisposable
         }
     }
 
-    /// <summary>Whether the host's lease is valid. Each boot begins with an empty run directory, and so without this
+    /// <summary>How long the host's lease is valid. Each boot begins with an empty run directory, and so without this
     /// file.</summary>
-    private bool HasLease()
+    public TimeSpan LeaseRest()
     {
         try
         {
@@ -125,11 +125,12 @@ internal sealed class HostEye : IDisposable
                 FileShare.ReadWrite | FileShare.Delete
             );
             return RandomAccess.Read(file, _leaseBytes, 0) == _leaseBytes.Length
-                && BitConverter.ToInt64(_leaseBytes, _leaseBytes.Length - sizeof(long)) > MonotonicClock.Now.Ticks;
+                ? new TimeSpan(Math.Max(0, BitConverter.ToInt64(_leaseBytes.AsSpan(^8)))) - MonotonicClock.Now
+                : TimeSpan.Zero;
         }
         catch (IOException)
         {
-            return false;
+            return TimeSpan.Zero;
         }
     }
 }

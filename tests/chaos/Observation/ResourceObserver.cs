@@ -131,7 +131,7 @@ internal sealed class ResourceObserver : IDisposable
     public TimeSpan Ownerless(Sight sight)
     {
         lock (_lock)
-            return this[sight].LongestNone;
+            return Sights.Contains(sight) ? this[sight].LongestNone : TimeSpan.Zero;
     }
 
     public void Dispose()
