@@ -194,7 +194,7 @@ public sealed record ReportRehearsal(string Database, NodeId Node, bool HasPasse
 /// <param name="Why">What follows "the copy" in a sentence.</param>
 public sealed record ReportStrayCopy(string Database, NodeId Node, string Why) : Command;
 
-/// <summary>An operator gives up commits of a replicated database that only lost copies have.</summary>
+/// <summary>An operator discards commits of a replicated database that only lost copies have.</summary>
 /// <param name="Node">The node that continues with its copy.</param>
 public sealed record AcceptCommitLoss(string Database, NodeId Node) : Command
 {

@@ -71,7 +71,7 @@ public sealed record LeaderView
     /// <summary>This daemon can continue alone as one of a pair (T1 to T6).</summary>
     public bool KnowsSolo { get; init; }
 
-    /// <summary>Since both nodes of a pair last voted, this one has watched the other one without a gap
+    /// <summary>Since both nodes of a pair last voted, this node has watched its peer without a gap
     /// (<see cref="Replicas.Databases.Takeovers.DatabaseView.HasWatched"/>).</summary>
     public bool HasWatched { get; init; }
 

@@ -220,7 +220,7 @@ public partial class NodeCore
     private protected virtual Generation? NewerHistory => _lease.View.Histories.Newer;
 
     /// <summary>Decides a command, or refuses it if a newer history exists. A node that has stepped down still leads
-    /// its own log until it has copied the other one. A primary promoted there would acknowledge commits that are then
+    /// its own log until it has copied the newer log. A primary promoted there would acknowledge commits that are then
     /// set aside.</summary>
     private Decision DecideInOwnHistory(Command command) =>
         NewerHistory is { } newer

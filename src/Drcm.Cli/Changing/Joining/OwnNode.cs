@@ -10,7 +10,7 @@ using Drcm.StateMachine.Views.Status.Findings;
 namespace Drcm.Cli.Changing.Joining;
 
 /// <summary>The node whose daemon has just been started on this host.</summary>
-/// <param name="applied">A log index at which it was not up. The log may tell of an earlier host of this name.</param>
+/// <param name="applied">A log index at which it was not up. The log may mention an earlier host of this name.</param>
 internal sealed class OwnNode(string name, CmConfigFile file, long applied)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);

@@ -37,7 +37,7 @@ internal static class DrbdAcceptLossCommand
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the other host returns with its disk, "
                 + "the copies are in a split brain.",
             ConfirmationWord,
-            "that you give up those writes",
+            "that you accept the loss of those writes",
             ""
         );
     }

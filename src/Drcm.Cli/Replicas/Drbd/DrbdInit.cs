@@ -104,7 +104,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWr
         }
         catch (ControlException)
         {
-            // A host that cannot be asked must not keep the other one from undoing its part.
+            // A host that cannot be asked must not keep its peer from undoing its part.
             await Task.WhenAll(
                 setup.Hosts.Select(h => CompleteStepAsync(h.Node, DiskStep.Undo, setup, CancellationToken.None))
             );

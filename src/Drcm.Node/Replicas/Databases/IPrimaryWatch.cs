@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Databases;
 /// <summary>Stops a primary on this node that has neither a lease nor replicas that confirm its commits, so that
 /// clients move to the new primary. <see cref="PrimaryDeadline"/> says when. Calls return at once.</summary>
 /// <remarks>The lease is the node's time-limited permission to run exclusive resources. It expires when the node loses
-/// the quorum. PostgreSQL knows nothing of it, and would keep its clients.</remarks>
+/// the quorum. PostgreSQL does not notice that, and would keep its clients.</remarks>
 internal interface IPrimaryWatch : IAsyncDisposable
 {
     /// <summary>Sets the time at which the node's lease ends.</summary>

@@ -65,7 +65,7 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
         return state.Nodes.ContainsKey(node) ? $"{node} may still run resources" : null;
     }
 
-    /// <summary>Empty if this daemon ends. It does so only if it knows of its removal itself.</summary>
+    /// <summary>Empty if this daemon ends. It ends only if it has seen its own removal.</summary>
     private ReadOnlyMemory<byte> Answer()
     {
         if (!loop.IsRemoved && loop.State.Definition?.Nodes.Any(n => n.Id == self) != false)

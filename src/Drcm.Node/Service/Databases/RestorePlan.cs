@@ -127,7 +127,7 @@ internal sealed class RestorePlan : IJobPlan
                     _staysStopped
                         ? $"Done. {_job.Database} stays stopped; drcm why {_job.Database} says how to start it."
                         : $"Done. {_self} is the primary of {_job.Database}, and the other nodes copy its data.",
-                    "Take a full backup now. A consumer of a physical slot, such as Barman, has to begin anew.",
+                    "Take a full backup now. Reset each consumer of a physical slot, such as Barman.",
                 ],
                 _ => [Directory.Exists(Folder) ? $"Done. {Folder} stays, because drcm has not made it." : "Done."],
             }

@@ -188,7 +188,7 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
         }
         catch (JoinRefusedException)
         {
-            // Without a leader, only this node's log file has the refusal. The host learns nothing of the cluster.
+            // Without a leader, only this node's log file has the refusal. The host learns nothing about the cluster.
         }
         throw new JoinRefusedException($"the token {why}; {NewToken}");
     }

@@ -162,7 +162,7 @@ internal sealed partial class KeyRotator
         }
     }
 
-    /// <summary>Asks the leader for the new key. A node that came up during a rotation does so while its old key is
+    /// <summary>Asks the leader for the new key. A node that came up during a rotation asks while its old key is
     /// still accepted.</summary>
     private async Task<byte[]?> FetchAsync(string fingerprint, CancellationToken cancellationToken)
     {

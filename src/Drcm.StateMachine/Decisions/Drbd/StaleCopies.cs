@@ -59,7 +59,7 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
     }
 
     /// <summary>Rule 8 of docs/internals/postgres.md, for disks: one of two nodes that continues alone may have missed
-    /// that the other one has done so before. That is impossible if its log calls the other copy outdated. A disk that
+    /// that its peer continued alone before. That is impossible if its log calls the other copy outdated. A disk that
     /// has been in doubt follows rule 6 of docs/internals/drbd.md instead.</summary>
     public static bool IsUnwatched(ClusterState state, DiskState disk, bool hasWatched) =>
         state.Pair is { IsSolo: true } && !hasWatched && disk.Outdated.IsEmpty && disk.DoubtAt == LogIndex.None;

@@ -2,7 +2,7 @@ namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>The answer of <see cref="RejoinRule"/>: what a node does next with the data of its replica, so that it can
 /// follow the present primary, for example after a failover.</summary>
-/// <param name="Former">For a rewind or a replacement: what becomes of the present data.</param>
+/// <param name="Former">For a rewind or a replacement: what to do with the present data.</param>
 /// <param name="Reason">For a replacement: its cause.</param>
 public sealed record RejoinDecision(RejoinStep Step, FormerData? Former = null, ReplaceReason? Reason = null);
 

@@ -77,7 +77,7 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
         [.. Others.Prepend(Subject).Append(SlotIn(state)?.Owner?.Value ?? Subject).SelectMany(n => NamesOf(state, n))];
 
     /// <summary>The names by which a silence covers this incident. The home of a slot that runs elsewhere is left out:
-    /// whoever silences a node for a repair must still learn that its resources fail on another node.</summary>
+    /// the silence of a node under repair must not hide that its resources fail on another node.</summary>
     internal ImmutableArray<string> SilencedBy(ClusterState state) =>
         SlotIn(state) is { Owner: { } owner } slot && owner != slot.Id.Home
             ? NamesIn(state).RemoveAll(name => name == slot.Id.Home.Value)

@@ -170,7 +170,7 @@ internal sealed record IncidentRow(
                 5,
                 n =>
                     new(
-                        "Decide which copy has the data that you need, and save the other one first if "
+                        "Decide which copy has the data that you need, and save the other copy first if "
                             + "you need any of it. "
                             + "The reason has the commands for each.",
                         ["drcm status", $"drcm events tail --resource {n.Resource} --since 1d"]

@@ -25,7 +25,7 @@ internal static partial class KeptData
     /// <summary>Suffix of the file in which <see cref="OwnFolders"/> keeps its record.</summary>
     public const string OwnRecord = "@folders";
 
-    /// <summary>Records a former data directory, and says in the node's log what becomes of it.</summary>
+    /// <summary>Records a former data directory, and logs how long it is kept.</summary>
     /// <param name="parts">Its WAL and its tablespaces on other disks.</param>
     /// <exception cref="IOException">Not recorded: nothing deletes it.</exception>
     public static void Keep(ReplicaContext context, string folder, FormerData former, string[] parts)

@@ -56,7 +56,7 @@ internal static class RestoredDatabases
             }
             uint[] numbers = [.. row[6]!.Split(',').Select(text => uint.Parse(text, CultureInfo.InvariantCulture))];
             var drop = new UnfinishedDrop(isMarked, numbers[0], numbers[1], numbers[2], numbers[3]);
-            // A drop that has failed may be long ago, so only the operator may give up the commits since then.
+            // A drop that has failed may be long ago, so only the operator may discard the commits since then.
             var hasFailed = row[4] == "t";
             var start = hasFailed ? null : drop.FindStart(files, WalText.Position(row[5]) ?? 0, cancellationToken);
             all.Add(new(name, isMarked ? "a DROP DATABASE had begun" : "its files are gone", start));

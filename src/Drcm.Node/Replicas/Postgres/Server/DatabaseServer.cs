@@ -29,7 +29,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The variable that makes sessions give up the daemon's protection from the out-of-memory killer. The
+    /// <summary>The variable that makes sessions drop the daemon's protection from the out-of-memory killer. The
     /// postmaster keeps that protection.</summary>
     private const string OomAdjustVariable = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
 
@@ -116,7 +116,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             throw new DatabaseException(why);
     }
 
-    /// <summary>Creates <c>standby.signal</c>, so that the server next starts as a replica, whoever starts it.
+    /// <summary>Creates <c>standby.signal</c>, so that the server next starts as a replica, even without drcm.
     /// PostgreSQL removes the file when it becomes a primary, and reads it only at the start.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public void WriteStandbySignal() => files.Owner.Store(files.StandbySignal, "");

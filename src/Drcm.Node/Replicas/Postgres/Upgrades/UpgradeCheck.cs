@@ -103,7 +103,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             "Take a full backup.",
             context.Slots().Physical.IsEmpty
                 ? null
-                : "Let each consumer of a physical slot, such as Barman, begin anew.",
+                : "Reset each consumer of a physical slot, such as Barman.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
         return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);

@@ -38,7 +38,7 @@ public sealed record DiskReport(string Disk, string State, string Connection)
             ? (int)(100 * (Size - Math.Min(OutOfSync, Size)) / Size)
             : null;
 
-    /// <summary>The copy is consistent, is not connected, and has changes that the other one may lack.</summary>
+    /// <summary>The copy is consistent, is not connected, and has changes that the peer's copy may lack.</summary>
     internal bool HasOwnChanges => this is { OutOfSync: > 0, Connection: not "Connected", State: not "Inconsistent" };
 
     /// <summary>Why nobody may use a copy in this state, as its node reports it. The leader compares it with the

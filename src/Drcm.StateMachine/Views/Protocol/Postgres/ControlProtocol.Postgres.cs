@@ -23,7 +23,7 @@ public static partial class ControlProtocol
     /// it.</summary>
     public const string PostgresBegin = "postgres_begin";
 
-    /// <summary>An operator gives up rows of a replicated database that only lost copies have.</summary>
+    /// <summary>An operator discards rows of a replicated database that only lost copies have.</summary>
     public const string PostgresAcceptLoss = "postgres_accept_loss";
 
     /// <summary>Between nodes only: a node reports to the leader that it has deleted former data of a

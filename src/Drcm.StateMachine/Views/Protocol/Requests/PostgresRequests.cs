@@ -9,7 +9,7 @@ public sealed record PostgresInitRequest(string? Nickname) : ControlRequest(Cont
 /// <summary>A request to restart the replica on the node that is asked.</summary>
 public sealed record PostgresRestartRequest(string? Nickname) : ControlRequest(ControlProtocol.PostgresRestart);
 
-/// <summary>A request to promote a node, and to give up the rows that only lost replicas have.</summary>
+/// <summary>A request to promote a node, and to discard the rows that only lost replicas have.</summary>
 public sealed record PostgresAcceptLossRequest(string? Nickname, string? Node)
     : ControlRequest(ControlProtocol.PostgresAcceptLoss);
 
