@@ -93,7 +93,10 @@ internal static class EventsCommand
         var tail = new EventTail(client, lost =>
             Console.Error.WriteLine($"drcm: {lost.Message}; waiting until it answers again")
         );
-        await foreach (var line in tail.ReadAsync(request, cancellationToken))
+        var lines = tail.ReadAsync(request, cancellationToken);
+        if (!asJson && Terminal.IsPerson)
+            lines = FoldedTail.ReadAsync(lines, await client.StatusAsync(cancellationToken), cancellationToken);
+        await foreach (var line in lines)
         {
             wasAny |= line.Event != EventLines.GapName;
             Console.Out.WriteLine(

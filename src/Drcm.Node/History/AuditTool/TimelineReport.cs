@@ -53,7 +53,8 @@ internal static class TimelineReport
         output.Write("\nIncidents\n");
         output.Write(OutagesReport.Incidents(history, question, arguments.Now, isLongestFirst: false, felt));
         output.Write("\nTimeline\n");
-        var shown = arguments.IsBrief ? [.. kept.Where(IsMain).TakeLast(BriefMax)] : kept;
+        var groups = new GroupEvents(felt.Groups.Select(group => (group, felt.MembersOf(group))));
+        var shown = arguments.IsBrief ? [.. groups.Fold(kept).Where(IsMain).TakeLast(BriefMax)] : kept;
         foreach (var line in shown)
         {
             output.Write(

@@ -342,7 +342,8 @@ public sealed class ClientOutageTests : IDisposable
         var brief = Print("--width=80");
 
         Assert.Matches(@"\nmail +100\.000 %", brief);
-        Assert.Matches(@"\nTimeline\n(202.*\n){3}These are the newest main events; --verbose shows all 12", brief);
+        // One start is that of the group, and one that of its crontab, which no client needs.
+        Assert.Matches(@"\nTimeline\n(202.*\n){2}These are the newest main events; --verbose shows all 12", brief);
         Assert.DoesNotMatch(@"(ip|cron):\w+@|slot\.", brief);
         Assert.Equal(Print(), Print("--width=80", "--verbose"));
     }
