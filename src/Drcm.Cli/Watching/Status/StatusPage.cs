@@ -9,16 +9,6 @@ namespace Drcm.Cli.Watching.Status;
 /// <summary>The whole status for a pipe or a terminal: a summary, problems and remedies, then the tables.</summary>
 internal static class StatusPage
 {
-    /// <summary>Columns that the whole page needs. A narrower terminal shows less, so that no words are
-    /// broken.</summary>
-    private const int WidthForEverything = 130;
-
-    /// <summary>If the terminal is narrower, the tables have no reasons. <c>drcm why</c> shows them.</summary>
-    private const int WidthForReasons = 90;
-
-    /// <summary>If the terminal is narrower, the tables show only which resource runs where.</summary>
-    private const int WidthForTimes = 75;
-
     /// <param name="isVerbose">Also shows how drcm works inside, and each finding on its own.</param>
     public static string Plain(ClusterStatus status, bool isVerbose = false)
     {
@@ -50,10 +40,9 @@ internal static class StatusPage
             .. briefs[true].Select(brief => Painted(Told(brief, names, width), brief.Severity)),
             Text.Empty,
             .. Standing(status, isVerbose).Select(line => new Text(Wrapping.Of(names.In(line), width))),
-            .. Tables(status, isVerbose)
-                .SelectMany(table =>
-                    (IRenderable[])[Text.Empty, TerminalTable.Render(Fitted(table.With(names.In), width))]
-                ),
+            .. Tables(NarrowTables.Shortened(status, width), isVerbose)
+                .Select(table => NarrowTables.Fitted(table.With(names.In), status, width, isVerbose))
+                .SelectMany(table => (IRenderable[])[Text.Empty, TerminalTable.Render(table)]),
             .. notes.Length == 0 ? [] : notes.Prepend(Text.Empty),
         ]);
     }
@@ -95,15 +84,4 @@ internal static class StatusPage
                     StatusTables.Advice(status),
                 ]
         ).Where(line => line.Length > 0);
-
-    private static TableModel Fitted(TableModel table, int width)
-    {
-        if (width < WidthForEverything)
-            table = table.Without("HOSTNAME").Without("ADDRESS").Without("WHAT");
-        if (width < WidthForReasons)
-            table = table.Without("WHY").Without("WHY NOT");
-        return width < WidthForTimes
-            ? table.Without("SINCE").Without("HEARD").Without("VERSION").Without("HOME")
-            : table;
-    }
 }
