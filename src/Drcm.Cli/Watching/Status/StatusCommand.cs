@@ -92,7 +92,7 @@ internal static class StatusCommand
             HealthLevel.Degraded => "WARNING",
             HealthLevel.Critical => "CRITICAL",
         };
-        Console.Out.WriteLine($"DRCM {word}: {string.Join(" ", health.Sentences)}");
+        Console.Out.WriteLine($"DRCM {word}: {Briefing.Line(status)}");
         return (int)health.Level;
     }
 

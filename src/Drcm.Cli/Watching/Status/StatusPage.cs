@@ -52,7 +52,7 @@ internal static class StatusPage
 
     /// <summary>True: problems; false: notes. The first line of the page says whether the cluster is healthy.</summary>
     private static ILookup<bool, Brief> Briefs(ClusterStatus status, bool isVerbose) =>
-        (isVerbose ? Briefing.Plain(status) : Briefing.Of(status))
+        (isVerbose ? Briefing.Plain(status) : Briefing.Of(status).RemoveAll(brief => brief.IsPermanent))
             .Skip(Health.Of(status).Findings is [{ Code: "healthy" }, ..] ? 1 : 0)
             .ToLookup(brief => brief.IsOnTop);
 

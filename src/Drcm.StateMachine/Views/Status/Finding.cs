@@ -38,6 +38,9 @@ public sealed record Finding(
     /// <summary>Replaces <see cref="Text"/> in a <see cref="Briefing"/>; null: that says enough.</summary>
     internal string? Lead { get; init; }
 
+    /// <summary>True for a note about how the host is set up, which would be the same in every status.</summary>
+    internal bool IsPermanent => Severity == HealthLevel.Good && Code is "unprivileged" or "unprotected";
+
     internal string Told => Lead ?? Text;
 
     /// <summary>Sentence and remedy for people. A remedy that is a sentence of its own follows a full stop.</summary>

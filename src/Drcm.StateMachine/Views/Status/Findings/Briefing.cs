@@ -10,6 +10,9 @@ public sealed record Brief(HealthLevel Severity, string Cause, ImmutableArray<st
 {
     /// <summary>True if it stands above the tables: a problem, or the stop of the cluster.</summary>
     public bool IsOnTop { get; init; } = Severity > HealthLevel.Good;
+
+    /// <summary>True for a note that never changes. It is shown only on request.</summary>
+    public bool IsPermanent { get; init; }
 }
 
 /// <summary>The findings as people read them: each cause first, and what follows from it below. Programs get the
@@ -24,7 +27,7 @@ public static class Briefing
     {
         var stopped = new Stoppages(status);
         var explained = status.Unfit.Where(line => stopped.CauseOf(line) is not null).ToList();
-        var findings = Health.Of(WithoutEffects(status, stopped)).Findings;
+        var findings = Health.Of(WithoutEffects(WithGroupFlaps(status), stopped)).Findings;
 
         // The first finding that says of a slot that it does not run.
         var stoppers = new Dictionary<string, Finding>(StringComparer.Ordinal);
@@ -59,7 +62,10 @@ public static class Briefing
                         .. UnfitEffects.Of(all.Key, [.. unfit[all.Key]]),
                         .. all.Where(finding => finding != all.Key && finding.Code == "failing").Select(f => f.Told),
                     ]
-                );
+                )
+                {
+                    IsPermanent = all.Key.IsPermanent,
+                };
 
         Finding RootOf(Finding finding) =>
             stop is not null && finding is { Severity: HealthLevel.Good, Unfit.Check: not null }
@@ -75,6 +81,20 @@ public static class Briefing
                             ? NodeCause(findings, first) ?? first
                             : finding
                     );
+    }
+
+    /// <summary>The findings in one line for monitoring, without the notes that never change.</summary>
+    public static string Line(ClusterStatus status) =>
+        string.Join(' ', Plain(WithGroupFlaps(status)).Where(brief => !brief.IsPermanent).Select(brief => brief.Cause));
+
+    /// <summary>Members move together, so their group has one note, with the moves that all of them made.</summary>
+    private static ClusterStatus WithGroupFlaps(ClusterStatus status)
+    {
+        var groups = status.Slots.ToLookup(slot => slot.Slot, slot => slot.Group, StringComparer.Ordinal);
+        var flaps = status
+            .Flapping.GroupBy(flap => groups[flap.Subject].FirstOrDefault() ?? flap.Subject, StringComparer.Ordinal)
+            .Select(all => all.Skip(1).Any() ? all.MinBy(flap => flap.Count)! with { Subject = all.Key } : all.First());
+        return status with { Flapping = [.. flaps] };
     }
 
     private static ClusterStatus WithoutEffects(ClusterStatus status, Stoppages stopped) =>
@@ -93,6 +113,7 @@ public static class Briefing
                 .Findings.Select(finding => new Brief(finding.Severity, finding.Text, [])
                 {
                     IsOnTop = finding.Severity > HealthLevel.Good || IsStop(finding),
+                    IsPermanent = finding.IsPermanent,
                 }),
         ];
 

@@ -8,10 +8,19 @@ internal static class FindingWords
 
     public static string Count(int count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
 
+    /// <summary>Counts slots and groups apart, because elsewhere each member counts as a resource.</summary>
+    public static string CountResources(ImmutableArray<string> names)
+    {
+        var groups = names.Count(name => GroupDefinition.NicknameIn(name) is not null);
+        return groups == 0 ? Count(names.Length, "resource")
+            : groups == names.Length ? Count(groups, "group")
+            : $"{Count(groups, "group")} and {Count(names.Length - groups, "resource")}";
+    }
+
     public static string Names(ImmutableArray<string> names) => Words.List(names, NamesMax);
 
-    /// <summary><c>kind:nickname</c> of <c>kind:nickname@home</c>.</summary>
-    public static string ResourceOf(string slot) => slot[..slot.LastIndexOf('@')];
+    /// <summary><c>kind:nickname</c> of <c>kind:nickname@home</c>; a group keeps its name.</summary>
+    public static string ResourceOf(string slot) => slot.LastIndexOf('@') is >= 0 and var at ? slot[..at] : slot;
 
     public static string It(ImmutableArray<string> names) => names.Length == 1 ? "it" : "them";
 

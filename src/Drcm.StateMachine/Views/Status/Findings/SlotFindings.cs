@@ -209,7 +209,7 @@ internal static class SlotFindings
         ImmutableArray<string> slots,
         string what,
         string remedy = ""
-    ) => new(level, code, slots, $"{Count(slots.Length, "resource")} {what}: {Names(slots)}", remedy);
+    ) => new(level, code, slots, $"{CountResources(slots)} {what}: {Names(slots)}", remedy);
 
     private static string Fails(SlotLine slot)
     {

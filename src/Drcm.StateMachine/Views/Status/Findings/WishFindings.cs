@@ -58,7 +58,7 @@ internal static class WishFindings
                 HealthLevel.Degraded,
                 "moved",
                 moved,
-                $"{Count(moved.Length, "resource")} moved by an operator: {Detailed(status, WishKind.Move, moved)}",
+                $"{CountResources(moved)} moved by an operator: {Detailed(status, WishKind.Move, moved)}",
                 $"drcm resource move {ShellWords.Quoted(moved[0])} ends {That(moved)}"
             );
         }
@@ -83,7 +83,7 @@ internal static class WishFindings
                 HealthLevel.Good,
                 "stopped",
                 stopped,
-                $"{Count(stopped.Length, "resource")} stopped by an operator: "
+                $"{CountResources(stopped)} stopped by an operator: "
                     + $"{Detailed(status, WishKind.Stop, stopped)}",
                 $"drcm resource start {ShellWords.Quoted(first)} starts "
                     + $"{(stopped.Length == 1 ? "it" : "the first one")}"
