@@ -37,11 +37,21 @@ internal sealed record NodeHealth(
     public static NodeHealth Alive(ClusterStatus status)
     {
         var health = Health.Of(status);
-        var names = ShortNames.Of(status);
+        var (names, commands) = (ShortNames.Of(status), new RemedyCommands(status));
         return new(status.Cluster.Node, status.Trouble is null, StatusReport.Word(health.Level), [.. health.Sentences])
         {
-            Causes = [.. Briefing.Of(status).Select(b => new Told(names.In(b.Cause), [.. b.Effects.Select(names.In)]))],
+            Causes = [.. Briefing.Of(status).Select(Tell)],
         };
+
+        // The first brief is in the banner even if it only says that the cluster is healthy.
+        Told Tell(Brief brief, int place) =>
+            new(
+                names.In(brief.Cause),
+                [.. brief.Effects.Select(names.In)],
+                [.. brief.Effects.Prepend(brief.Cause).Select(names.In).SelectMany(commands.In)],
+                IsNote: place > 0 && !brief.IsOnTop,
+                brief.IsPermanent
+            );
     }
 
     /// <summary>Whether the node could own resources now.</summary>
@@ -80,7 +90,16 @@ internal sealed record NodeHealth(
 }
 
 /// <summary>A cause and what follows from it, as sentences for people.</summary>
-internal sealed record Told(string Cause, ImmutableArray<string> Effects);
+/// <param name="Commands">The commands in those sentences. Their conditions are only in the sentences.</param>
+/// <param name="IsNote">True if it is no problem at present.</param>
+/// <param name="IsPermanent">True for a note that never changes.</param>
+internal sealed record Told(
+    string Cause,
+    ImmutableArray<string> Effects,
+    ImmutableArray<string> Commands,
+    bool IsNote,
+    bool IsPermanent
+);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(NodeHealth))]
