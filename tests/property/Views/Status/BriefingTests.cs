@@ -168,6 +168,62 @@ public sealed class BriefingTests
             ShortNames.Of(StatusOf(Play("upgrade n1 n2 n3", "config three-checks", "quietly run"))).In(text)
         );
 
+    [Fact]
+    public void Plain_PermanentNoteAndFlappingGroup_HasOnlyOneNote()
+    {
+        var status = StatusOf(Play("upgrade n1 n2 n3", "config three-group", "quietly run")) with
+        {
+            Without = [new("locked memory", "it is late", "CAP_A")],
+            Flapping = [new("ip:db@n1", false, 6, default), new("service:db@n1", false, 7, default)],
+        };
+        const string Note = "group:pg changed its owner 6 times within an hour.";
+
+        Assert.EndsWith($"\n\n{Note}\n", StatusPage.Plain(status), StringComparison.Ordinal);
+        Assert.EndsWith($"running at home. {Note}", Briefing.Line(status), StringComparison.Ordinal);
+        Assert.Contains("CAP_A", StatusPage.Plain(status, isVerbose: true), StringComparison.Ordinal);
+        Assert.Equal(
+            ["healthy", "unprivileged", "flapping", "flapping"],
+            Health.Of(status).Findings.Select(finding => finding.Code)
+        );
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Drawn_In80Columns_HasAddressAndUnitAndOnlyVersionsThatDiffer(bool differ)
+    {
+        var status = StatusOf(Play("upgrade n1 n2 n3", "config three-group", "quietly run"));
+        status = status with { Nodes = [.. status.Nodes.Select(n => n with { Version = differ ? n.Name : "2" })] };
+        using var output = new StringWriter();
+        var console = Terminal.Draw(output, isAnsi: false);
+        console.Profile.Width = 80;
+
+        console.Write(StatusPage.Drawn(status, 80));
+
+        var page = output.ToString();
+        Assert.Matches(@"ip:db .*  192\.0\.2\.50 *\n *service:db .*  postgresql *\n", page);
+        Assert.DoesNotContain("HEARD", page, StringComparison.Ordinal);
+        Assert.Equal(differ, page.Contains("VERSION", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("correct what [drcm why web] shows, then run [drcm resource clear group:pg].")]
+    [InlineData("run [drcm resource clear web --stopped --on n2]; [drcm resource move db n1] brings it home")]
+    [InlineData("[drcm maintenance off] ends it. [drcm maintenance off web] ends that")]
+    [InlineData("switch n1 off, run [drcm node confirm-down n1] on n2. Or: [drcm cluster recover].")]
+    [InlineData("[drcm postgres accept-loss db n2]. [drcm alerts silence web off] ends that")]
+    [InlineData(@"run [drcm aside remove n1 '/srv/Tom'\''s files. Old'].")]
+    [InlineData("'[drcm config diff]' there shows how. '[drcm config apply FILE]' brings it into force")]
+    [InlineData("run [systemctl disable --now drcm] there; on n2: [drbdadm connect --discard-my-data r0]")]
+    [InlineData("drcm starts what is stopped; upgrade drcm there; drcm reports it")]
+    public void RemedyCommands_InASentence_AreWholeAndWithoutProse(string marked)
+    {
+        var parts = marked.Split('[', ']');
+        var commands = new RemedyCommands(StatusOf(Play("upgrade n1 n2 n3", "config three-group", "quietly run")));
+
+        Assert.Equal(parts.Where((_, i) => i % 2 == 1), commands.In(string.Concat(parts)));
+    }
+
     private static ClusterStatus StatusOf(StoryRun run) => LeaderSight.Status(run, LeaderSight.Of(run));
 
     private static StoryRun Play(params string[] lines)

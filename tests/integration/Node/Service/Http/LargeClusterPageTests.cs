@@ -162,6 +162,40 @@ public sealed class LargeClusterPageTests
         );
     }
 
+    [Fact]
+    public async Task StatusPage_ProblemAndNotes_BannerHasTheProblemAndAGroupAppearsOnce()
+    {
+        Assert.SkipUnless(Chromium.IsInstalled, "needs chromium");
+        await using var served = await ServedHttp.StartAsync();
+        SlotLine[] members = [.. Slots().Take(2)];
+        served.Source.Shown = FakeDaemon.Status with
+        {
+            Slots = [.. members, Slot("service", "db", 1) with { Phase = SlotPhase.Unknown, Owner = "n3" }],
+            Without = [new("locked memory", "its guard may be late", "CAP_IPC_LOCK")],
+            Flapping = [new("ip:g1@n1", false, 6, default), new("service:g1@n1", false, 6, default)],
+        };
+        foreach (var (i, member) in members.Index())
+        {
+            var line = FakeDaemon.Event(i + 1, "resource.started", slot: member.Slot);
+            served.Source.Past(line with { At = DateTimeOffset.UnixEpoch, Reason = $"n1 started {member.Slot}" });
+        }
+        await using var page = await Chromium.StartAsync(Ended);
+        await page.ResizeAsync(1200, 1300, Ended);
+
+        await page.GoAsync(served.Client.BaseAddress!, Ended);
+
+        await page.UntilShownAsync("n1 started group:g1", Ended);
+        await page.PictureAsync("notes", Ended);
+        Assert.Equal("1", await page.EvaluateAsync("$('events').children.length", Ended));
+        var banner = await page.EvaluateAsync("$('health').innerHTML", Ended);
+        Assert.Matches("switch it off and run <code[^>]*>drcm node confirm-down n3</code>", banner);
+        Assert.DoesNotMatch("CAP_IPC_LOCK|changed its owner", banner);
+        Assert.Equal(
+            "group:g1 changed its owner 6 times within an hour.|1 permanent note",
+            await page.EvaluateAsync("$('notes').textContent + '|' + $('permanent').innerText.trim()", Ended)
+        );
+    }
+
     /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its
     /// backup.</summary>
     private static IEnumerable<SlotLine> Slots()
