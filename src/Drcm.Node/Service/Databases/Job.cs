@@ -203,10 +203,14 @@ internal sealed class Job(
     /// <summary>Waits until the status fulfils the condition.</summary>
     /// <param name="whyNot">Returns what is still missing, as a clause; null: nothing.</param>
     /// <exception cref="JobException">Not within that time.</exception>
-    public async Task UntilAsync(TimeSpan timeout, Func<ClusterStatus, string?> whyNot)
+    public Task UntilAsync(TimeSpan timeout, Func<ClusterStatus, string?> whyNot) =>
+        UntilAsync(timeout, async () => whyNot(await StatusAsync()));
+
+    /// <summary>The same for a condition that needs more than the status.</summary>
+    public async Task UntilAsync(TimeSpan timeout, Func<Task<string?>> whyNot)
     {
         var began = Stopwatch.GetTimestamp();
-        while (whyNot(await StatusAsync()) is { } why)
+        while (await whyNot() is { } why)
         {
             if (Stopwatch.GetElapsedTime(began) > timeout)
                 throw new JobException(RefusalCode.NotYet, $"after {Words.Span(timeout)}, {why}");

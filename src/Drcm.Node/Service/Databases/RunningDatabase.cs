@@ -1,5 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Status;
@@ -61,16 +63,31 @@ internal sealed class RunningDatabase
     /// <summary>The step that waits until a node follows the primary.</summary>
     public JobStep Follows(string node) => new($"{node} follows as a replica.", () => UntilFollowsAsync(node));
 
-    /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
-    public Task UntilFollowsAsync(string node) => _job.UntilAsync(FollowTimeout, status =>
+    /// <summary>The step after which a replica can start with the lower limits of the new primary. It needs the former
+    /// ones until it has replayed their change, and again if a start replays earlier WAL.</summary>
+    public JobStep TakesLowerLimits(string node) => new($"{node} follows as a replica.", async () =>
+        {
+            await UntilAsync(node, ReplicaProgress.HasReplayed);
+            await _job.OnAsync(node, NodeJobStep.Flush);
+        });
+
+    /// <summary>Waits until the node streams, and commits wait for it again if they did before the job.</summary>
+    public Task UntilFollowsAsync(string node) => UntilAsync(node, ReplicaProgress.Streams);
+
+    private Task UntilAsync(string node, Func<ReplicaReport?, Promotion, bool> isReached) =>
+        _job.UntilAsync(FollowTimeout, async () =>
         {
             _job.Cancellation.ThrowIfRequested();
-            var line = _job.LineIn(status);
+            var seen = await _job.SnapshotAsync();
+            var line = _job.LineIn(await _job.StatusAsync());
             var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
             var wasAwaited =
                 Line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == Primary)) && copy?.IsRemote != true;
             var follows =
                 copy is { Role: ReplicaRole.Standby, DelayMs: not null }
+                && seen.State.Databases.TryGetValue(_job.Database.Nickname, out var database)
+                && Topology.Of(seen.State.Definition!).Slots.TryGetValue(Slot, out var topology)
+                && isReached(DatabaseViews.Of(seen.State, seen.View, topology).Of(new NodeId(node)), database.Last)
                 && (!wasAwaited || ((copy.IsAwaited || copy.IsNeighbour) && line!.IsListInForce));
             // With failback, the primary may have returned already.
             return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";

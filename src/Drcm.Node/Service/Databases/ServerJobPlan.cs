@@ -11,8 +11,8 @@ namespace Drcm.Node.Service.Databases;
 /// <summary>The steps of a reload or restart of all servers, or of the reinitialisation of a replica.</summary>
 internal sealed class ServerJobPlan : IJobPlan
 {
-    /// <summary>A server reports its settings every few seconds.</summary>
-    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(15);
+    /// <summary>A server reports its settings every few seconds, but later on a busy host.</summary>
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Progress of a copy is told in steps of so many per cent.</summary>
     private const int ProgressStep = 10;
@@ -38,10 +38,12 @@ internal sealed class ServerJobPlan : IJobPlan
 
     public ImmutableArray<string> Nodes => _database.Nodes;
 
-    /// <summary>Those that differ from the primary come last, because they take over last.</summary>
+    /// <summary>Those that differ from the primary come last, because they take over last. A replica that has
+    /// just connected knows no delay.</summary>
     private IEnumerable<CopyLine> Replicas =>
         _line
-            .Copies.Where(c => c is { Role: ReplicaRole.Standby, Copied: null, DelayMs: not null })
+            .Copies.Where(c => c is { Role: ReplicaRole.Standby, Copied: null })
+            .Where(c => c is { DelayMs: not null } or { IsAwaited: true, SilentMs: null, Note: "" })
             .OrderBy(c => c.Note.Length > 0);
 
     private string[] Running => [.. Replicas.Select(c => c.Node), _primary];
@@ -100,7 +102,7 @@ internal sealed class ServerJobPlan : IJobPlan
         if (_lowers)
         {
             var lowering = _ofPrimary.StopAndStart(_primary, "the primary gets lower limits");
-            var following = Replicas.Select(c => _database.Follows(c.Node));
+            var following = Replicas.Select(c => _database.TakesLowerLimits(c.Node));
             return [.. replicas, lowering, .. following, .. replicas, AllInForce()];
         }
         var switchover = await new SwitchoverPlan(_job, _database, target: null).ChooseTargetAsync();
