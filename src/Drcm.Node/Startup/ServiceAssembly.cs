@@ -110,7 +110,7 @@ internal sealed class ServiceAssembly
         words.AddDirectories(_node.Resources.Replicator);
         SetAsideAssembly.AddRemoval(words, SetAside);
         PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<LocalReplicas>(), safety);
-        var steps = new NodeJobSteps(identity.Id, log.Requests, databases);
+        var steps = new NodeJobSteps(identity.Id, log.Requests, databases, log, _loop);
         var jobs = new JobParts(_loop, _view, _commands, _forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);
         var disks = DrbdAssembly.Assemble(words, safety, () => log.Leadership.IsSelf);

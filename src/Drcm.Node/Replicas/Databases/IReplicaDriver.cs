@@ -38,9 +38,8 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <summary>All known problems of the replica, the most urgent first. Asks neither server nor disk.</summary>
     IReadOnlyList<ReplicaProblem> Problems { get; }
 
-    /// <summary>Whether the settings lower a limit of the running server, such as <c>max_connections</c>. That takes
-    /// effect only after a stop of the primary.</summary>
-    bool HasLowerLimit { get; }
+    /// <summary>The state of the server's settings. It shows a reload at once, unlike the reports.</summary>
+    ReplicaSettings Settings { get; }
 
     IRestorer Restorer { get; }
 

@@ -227,8 +227,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <summary>See <see cref="IReplicaDriver.HasOtherDatabase"/>.</summary>
     public bool HasOtherDatabase => _driver?.HasOtherDatabase == true;
 
-    /// <summary>See <see cref="IReplicaDriver.HasLowerLimit"/>.</summary>
-    public bool HasLowerLimit => _driver?.HasLowerLimit == true;
+    /// <summary>See <see cref="IReplicaDriver.Settings"/>.</summary>
+    public ReplicaSettings Settings => _driver?.Settings ?? ReplicaSettings.None;
 
     /// <summary>See <see cref="IReplicaDriver.FlushAsync"/>.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => ActiveDriver().FlushAsync(cancellationToken);

@@ -126,7 +126,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             ),
         ];
 
-    public bool HasLowerLimit => _upkeep.SettingsRollout.Report.HasLowerLimit;
+    public ReplicaSettings Settings => _upkeep.SettingsRollout.Report;
 
     public bool IsQueryPending => _serverWatch.IsQueryPending;
 

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json.Serialization;
+using Drcm.Consensus;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Loop;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine;
@@ -30,10 +32,12 @@ internal sealed class NodeJobSteps
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
     private readonly LocalReplicas _copies;
+    private readonly IReplicatedLog _log;
+    private readonly NodeLoop _loop;
 
-    public NodeJobSteps(NodeId self, IPeerRequests peers, LocalReplicas copies)
+    public NodeJobSteps(NodeId self, IPeerRequests peers, LocalReplicas copies, IReplicatedLog log, NodeLoop loop)
     {
-        (_self, _peers, _copies) = (self, peers, copies);
+        (_self, _peers, _copies, _log, _loop) = (self, peers, copies, log, loop);
         Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop), why => new JobStepAnswer(true, why));
     }
 
@@ -61,7 +65,8 @@ internal sealed class NodeJobSteps
                 $"it has restarted, or has no copy of {question.Database}; repeat the command"
             );
         var answer = await AnswerSoFarAsync(WorkAsync(id, copy, question), cancellationToken);
-        return answer with { HasLowerLimit = copy.HasLowerLimit };
+        var pending = _loop.State.Level >= FeatureLevel.Fifth ? copy.Settings.Pending : null;
+        return answer with { HasLowerLimit = copy.Settings.HasLowerLimit, PendingRestart = pending };
     }
 
     private static async Task<JobStepAnswer> AnswerSoFarAsync(
@@ -103,7 +108,7 @@ internal sealed class NodeJobSteps
         }
     }
 
-    private static async Task<JobStepAnswer> RunAsync(
+    private async Task<JobStepAnswer> RunAsync(
         LocalReplica copy,
         JobStepRequest question,
         CancellationToken interruption
@@ -121,7 +126,7 @@ internal sealed class NodeJobSteps
             await (
                 step switch
                 {
-                    NodeJobStep.Reload => copy.ReloadAsync(CancellationToken.None),
+                    NodeJobStep.Reload => ReloadAsync(copy),
                     NodeJobStep.Restart => copy.RestartAsync(CancellationToken.None),
                     NodeJobStep.Replace => copy.ReplaceAsync(interruption),
                     NodeJobStep.Flush => copy.FlushAsync(interruption),
@@ -141,6 +146,17 @@ internal sealed class NodeJobSteps
         {
             return new JobStepAnswer(true, e.Message);
         }
+    }
+
+    /// <summary>Reads the log first, because the operator may just have applied the settings on another node. A node
+    /// that does not reach the leader reloads those that it knows.</summary>
+    private async Task ReloadAsync(LocalReplica copy)
+    {
+        using var timeout = new CancellationTokenSource(HoldTime);
+        await _log.ReadBarrierAsync(timeout.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // The loop answers after it has applied the entries in its queue.
+        _ = await _loop.AskAsync((core, _) => core.State);
+        await copy.ReloadAsync(CancellationToken.None);
     }
 
     private static Task<UpgradeFacts> UpgradeAsync(
@@ -213,13 +229,15 @@ internal sealed record JobStepRequest(
 }
 
 /// <param name="Problem">Why the step has failed; null: it has not.</param>
-/// <param name="HasLowerLimit">See <see cref="IReplicaDriver.HasLowerLimit"/>; newer than the status.</param>
+/// <param name="HasLowerLimit">See <see cref="IReplicaDriver.Settings"/>; newer than the status.</param>
+/// <param name="PendingRestart">From the same source; null: the node does not tell it.</param>
 internal sealed record JobStepAnswer(
     bool IsDone,
     string? Problem,
     [property: JsonPropertyName("lowers")] bool HasLowerLimit = false,
     UpgradeFacts? Upgrade = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] RunningJob[]? Jobs = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] RunningJob[]? Jobs = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? PendingRestart = null
 );
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

@@ -94,16 +94,19 @@ internal sealed class RunningDatabase
         });
 
     /// <inheritdoc cref="IJobPlan.ResultAsync"/>
-    public async Task<ImmutableArray<string>> ResultAsync(bool namesPrimary) =>
-        _job.LineIn(await _job.StatusAsync()) switch
-        {
-            { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
-            [
-                $"Done. {pending}: {DatabaseFindings.RestartOf(line)}",
-            ],
-            { Primary: { } primary } line when namesPrimary => [$"Done. {primary} is the primary of {line.Database}."],
-            _ => ["Done."],
-        };
+    /// <param name="update">Adds what the job knows and the status may not show yet.</param>
+    public async Task<ImmutableArray<string>> ResultAsync(bool namesPrimary, Func<CopyLine, CopyLine>? update = null)
+    {
+        if (_job.LineIn(await _job.StatusAsync()) is not { } line)
+            return ["Done."];
+        if (update is not null)
+            line = line with { Copies = [.. line.Copies.Select(update)] };
+        if (DatabaseFindings.PendingRestart(line) is { } pending)
+            return [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"];
+        return namesPrimary && line.Primary is { } primary
+            ? [$"Done. {primary} is the primary of {line.Database}."]
+            : ["Done."];
+    }
 
     private static JobException NotYet(string why) => new(RefusalCode.NotYet, why);
 }

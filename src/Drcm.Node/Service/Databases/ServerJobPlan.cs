@@ -26,6 +26,9 @@ internal sealed class ServerJobPlan : IJobPlan
 
     /// <summary>The node that the operator has named; null: none.</summary>
     private readonly string? _node;
+
+    /// <summary>The settings that wait for a restart, as each node has answered its reload.</summary>
+    private readonly Dictionary<string, string?> _pending = new(StringComparer.Ordinal);
     private bool _lowers;
 
     public ServerJobPlan(Job job, RunningDatabase database, ServerJobRequest request)
@@ -49,7 +52,14 @@ internal sealed class ServerJobPlan : IJobPlan
     private string[] Running => [.. Replicas.Select(c => c.Node), _primary];
 
     public Task<ImmutableArray<string>> ResultAsync() =>
-        _database.ResultAsync(namesPrimary: _word == DatabaseJobs.Restart);
+        _word == DatabaseJobs.Reload
+            ? _database.ResultAsync(namesPrimary: false, AfterReload)
+            : _database.ResultAsync(namesPrimary: _word == DatabaseJobs.Restart);
+
+    private CopyLine AfterReload(CopyLine copy) =>
+        _pending.GetValueOrDefault(copy.Node) is { } pending
+            ? copy with { PendingRestart = pending.Length > 0 ? pending : null }
+            : copy;
 
     public async IAsyncEnumerable<JobStep> StepsAsync()
     {
@@ -88,7 +98,10 @@ internal sealed class ServerJobPlan : IJobPlan
                 _job.Cancellation.PassPointOfNoReturn();
             // The answer of the primary is the last one.
             foreach (var node in Running)
-                _lowers = (await _job.OnAsync(node, NodeJobStep.Reload)).HasLowerLimit;
+            {
+                var answer = await _job.OnAsync(node, NodeJobStep.Reload);
+                (_lowers, _pending[node]) = (answer.HasLowerLimit, answer.PendingRestart);
+            }
         });
     }
 

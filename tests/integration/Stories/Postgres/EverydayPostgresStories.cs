@@ -46,16 +46,21 @@ public sealed class EverydayPostgresStories
     {
         await using var shop = await BeginAsync();
 
+        var primaries = new HashSet<HostDaemon>();
         foreach (var limit in (int[])[120, 30])
         {
             await ApplyAsync(shop, $"max_connections = {limit}");
+            var said = await ShopCluster.RunAsync(shop[3], "drcm postgres reload shop");
+            Assert.Matches("needs a restart on node1.*node2.*node3 for max_connections", said);
             await ShopCluster.RunAsync(shop[3], "drcm postgres restart shop --all");
             foreach (var daemon in shop.Hosts.Daemons)
                 Assert.Equal($"{limit}", await ShopCluster.RunAsync(daemon, "sql 'show max_connections'"));
             await shop.UntilRowAsync();
+            primaries.Add(await shop.UntilWholeAsync());
         }
 
-        Assert.Equal(shop[2], await shop.UntilWholeAsync());
+        // Only the higher limit moves the primary.
+        Assert.NotEqual(shop[1], Assert.Single(primaries));
         Assert.Empty(await shop.EventsAsync("database.copy_set_aside"));
         await shop.NoRowIsLostAsync();
     }

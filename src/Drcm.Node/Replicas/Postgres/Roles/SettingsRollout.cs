@@ -78,7 +78,8 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
     /// <exception cref="IOException">A disk operation failed.</exception>
     public async Task ApplyIfDueAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (settingsFile, wanted, reloadRequest) = (context.Settings, context.WantedSettings(), _reloadRequest);
+        // The request is read first, so that the lines are not older than it.
+        var (reloadRequest, settingsFile, wanted) = (_reloadRequest, context.Settings, context.WantedSettings());
         if (wanted.Digest != _wanted.Digest)
             _wanted = (wanted.Digest, MonotonicClock.Now);
         if (settingsFile.Refused?.Digest != wanted.Digest)
