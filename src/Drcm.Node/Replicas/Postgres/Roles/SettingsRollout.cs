@@ -132,9 +132,11 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
             return true;
         if (order is Serve)
             return context.IsOnlyReplica();
-        // Nobody has tried the lines yet. The replicas take turns in the order of their names.
+        // Nobody has tried the lines yet. The replicas take turns in the order of their names. A server that answers
+        // late reports no stream for a moment, and keeps its turn.
         var replicasAhead = others.Count(c =>
-            IsStreamingReplica(c) && string.CompareOrdinal(c.Copy, context.StateFile.Stored.Name) < 0
+            c is { Role: ReplicaRole.Standby, Receipt: not StreamState.Lost }
+            && string.CompareOrdinal(c.Copy, context.StateFile.Stored.Name) < 0
         );
         return now - _wanted.Since >= replicasAhead * TurnLength;
     }
