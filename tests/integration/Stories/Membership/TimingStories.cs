@@ -5,6 +5,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories.Membership;
 
 /// <summary>An operator looks at the pauses of a cluster, and changes its timing.</summary>
+[Full]
 [Calm]
 public sealed class TimingStories : IDisposable
 {

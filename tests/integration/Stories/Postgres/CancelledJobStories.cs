@@ -25,6 +25,7 @@ public sealed class CancelledJobStories
         Assert.Contains("no command for postgres:shop is under way", idle, StringComparison.Ordinal);
 
         await CancelAsync(shop, "switchover shop node2", shop[1]);
+        await shop.UntilWholeAsync();
         await ShopCluster.RunAsync(shop[2], $"mount --bind {Hang} {PostgresProgram.Directory}/pg_basebackup");
         await CancelAsync(shop, "reinit shop node2", shop[2]);
 

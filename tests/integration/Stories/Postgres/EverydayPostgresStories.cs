@@ -95,10 +95,11 @@ public sealed class EverydayPostgresStories
         await using var shop = await BeginAsync();
 
         await ShopCluster.RunAsync(shop[2], "drcm postgres switchover shop node3");
-        var status = await shop.UntilAsync("no move is requested", s => s.Slots.All(l => l.MoveTarget is null));
-        Assert.Equal("node3", status.Databases[0].Primary);
+        var status = await shop.UntilAsync("node3 is the primary, and no move is requested", s =>
+            s.Databases is [{ Primary: "node3" }] && s.Slots.All(l => l.MoveTarget is null)
+        );
         Assert.All(status.Databases[0].Copies, copy => Assert.Null(copy.Differing));
-        Assert.Equal("node3", await GoodOnAsync(shop, "/postgres/shop/primary"));
+        await UntilGoodOnAsync(shop, "/postgres/shop/primary", "node3");
 
         var refusal = await ShopCluster.RunAsync(shop[2], "! drcm postgres reinit shop node3 2>&1");
         Assert.Contains("node3 has the primary", refusal, StringComparison.Ordinal);
@@ -106,11 +107,14 @@ public sealed class EverydayPostgresStories
         await shop.UntilWholeAsync();
         Assert.NotEqual(CopyOfFirst(status), CopyOfFirst(await shop[1].Control.StatusAsync(Test)));
         await ShopCluster.RunAsync(shop[1], "test -f $PGDATA.replaced-*/PG_VERSION");
-        Assert.Equal("node1 node2", await GoodOnAsync(shop, "/postgres/shop/standby"));
+        await UntilGoodOnAsync(shop, "/postgres/shop/standby", "node1 node2");
         await shop.NoRowIsLostAsync();
     }
 
     private static string? CopyOfFirst(ClusterStatus status) => status.Databases[0].Copies[0].Copy;
+
+    private static Task UntilGoodOnAsync(ShopCluster shop, string path, string nodes) =>
+        shop.Hosts.UntilAsync($"{path} is good on {nodes}", async _ => await GoodOnAsync(shop, path) == nodes, Test);
 
     /// <summary>The nodes on which the route answers 200.</summary>
     private static async Task<string> GoodOnAsync(ShopCluster shop, string path)

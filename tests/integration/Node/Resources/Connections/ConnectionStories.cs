@@ -1,4 +1,5 @@
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.TestHosts;
@@ -24,6 +25,7 @@ public sealed class ConnectionStories
             Test
         );
         await cluster.UntilAllAsync("the address is at home", ClusterOfHosts.IsAtHome, Test);
+        await cluster.UntilAllAsync("all features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
         var owner = cluster.Daemons[0];
         const string loss =
             "table inet loss { chain out { type filter hook output priority 0; tcp flags rst drop; }; }";

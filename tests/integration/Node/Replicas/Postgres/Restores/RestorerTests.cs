@@ -140,6 +140,7 @@ public sealed class RestorerTests : IAsyncDisposable
     {
         Assert.SkipUnless(File.Exists("/usr/bin/pgbackrest"), "needs pgbackrest");
         var shop = _shop = await TestDatabase.MakeAsync();
+        Assert.SkipWhen(shop.Files.Version > 15, "Debian's pgBackRest refuses later versions");
         var repositories = $"""
             [global]
             repo1-path={shop.Beside("first")}
