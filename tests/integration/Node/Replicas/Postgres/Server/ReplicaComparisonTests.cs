@@ -1,6 +1,8 @@
+using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
@@ -88,6 +90,26 @@ public sealed class ReplicaComparisonTests
             await CompareAsync(replica, primary),
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task IsTlsRefused_RequirementChanges_CountsOnlyACheckOfThePresentOne()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await using var session = await database.OpenAsync();
+        var required = new TlsRequirement(ReplicationTls.VerifyFull, "", "");
+        var state = new ReplicaStateFile(database.Beside("copy"), new NodeId("b"));
+        var context = new ReplicaContext("shop", database.Files, state, _ => database.Address, TimeSpan.Zero, _ => { });
+        var comparison = new ReplicaComparison(context with { Tls = () => required });
+
+        foreach (var next in (TlsRequirement?[])[required with { Mode = ReplicationTls.VerifyCa }, null])
+        {
+            Assert.Equal(OwnTls.Off, await comparison.WhyClosedAsync(database.Server.Running!, session, Test));
+            Assert.True(comparison.IsTlsRefused);
+            required = next;
+            Assert.False(comparison.IsTlsRefused);
+        }
     }
 
     /// <summary>Before PostgreSQL 16, drcm's file has a copy of the administrator's.</summary>
