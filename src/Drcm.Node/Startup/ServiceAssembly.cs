@@ -73,7 +73,10 @@ internal sealed class ServiceAssembly
             log,
             _view.StatusOf,
             commands,
-            new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),
+            new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock())
+            {
+                ClusterName = () => (loop.State.Definition ?? identity.Definition).Name,
+            },
             TimeProvider.System,
             loggers.CreateLogger<AlertDispatcher>()
         );

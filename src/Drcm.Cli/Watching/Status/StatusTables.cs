@@ -13,7 +13,8 @@ internal static class StatusTables
     public static string Heading(ClusterStatus status, bool isVerbose)
     {
         var cluster = status.Cluster;
-        var seen = $"Seen from {cluster.Node} at {TimeText.Short(status.At, status.At)}";
+        var opening = cluster.Name is null ? "Seen" : $"Cluster {cluster.Name}, seen";
+        var seen = $"{opening} from {cluster.Node} at {TimeText.Short(status.At, status.At)}";
         if (!isVerbose)
             return cluster.HasQuorum ? seen : $"{seen}: NO QUORUM";
         var leader = cluster.Leader is null ? "no leader" : $"leader {cluster.Leader} (term {cluster.Term})";

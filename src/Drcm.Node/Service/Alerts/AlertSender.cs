@@ -23,6 +23,9 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
     /// <summary>Programs that send the mail of rows without a relay. The first that exists is used.</summary>
     public ImmutableArray<string> MailPrograms { get; init; } = AlertRow.MailPrograms;
 
+    /// <summary>Returns the present name of the cluster, or null.</summary>
+    public Func<string?> ClusterName { get; init; } = () => null;
+
     private readonly WebhookChannel _webhook = new(self, wallClock);
 
     public async Task<AlertResult> SendAsync(AlertRow row, AlertMessage message, CancellationToken cancellationToken)
@@ -30,7 +33,10 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var longest = row.Channel is AlertChannel.Mail or AlertChannel.Text ? RelayTimeout : Timeout;
         timeout.CancelAfter(longest);
-        var text = new AlertText(self, wallClock.LocalTimeZone.GetUtcOffset(wallClock.GetUtcNow()));
+        var text = new AlertText(self, wallClock.LocalTimeZone.GetUtcOffset(wallClock.GetUtcNow()))
+        {
+            Cluster = ClusterName(),
+        };
         try
         {
             return row.Channel switch

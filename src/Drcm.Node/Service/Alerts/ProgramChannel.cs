@@ -41,6 +41,7 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
                 $"DRCM_ALERT_WHAT={first.What}",
                 $"DRCM_ALERT_COUNT={message.Items.Length.ToString(CultureInfo.InvariantCulture)}",
                 $"DRCM_ALERT_TEXT={text.Short(message.Items)}",
+                .. text.Cluster is null ? Array.Empty<string>() : [$"DRCM_ALERT_CLUSTER={text.Cluster}"],
             ],
         };
         var done = await runner.RunAsync(call, cancellationToken);
@@ -101,7 +102,7 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
                         message.Id,
                         self,
                         wallClock.GetUtcNow(),
-                        text.Subject(message.Items),
+                        text,
                         message.Items,
                         most
                     ),

@@ -41,7 +41,7 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
                     message.Id,
                     self,
                     now,
-                    text.Subject(message.Items),
+                    text,
                     message.Items,
                     AlertPayload.IncidentsMax
                 ),

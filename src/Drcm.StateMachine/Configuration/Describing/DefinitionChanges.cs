@@ -270,6 +270,8 @@ public static class DefinitionChanges
 
     private static IEnumerable<string> Timing(ClusterDefinition from, ClusterDefinition to)
     {
+        if (from.Name != to.Name)
+            yield return $"~ cluster_name: {from.Name ?? "no name"} -> {to.Name ?? "no name"}";
         if (from.UdpPort != to.UdpPort)
             yield return $"~ udpport: {from.UdpPort} -> {to.UdpPort}";
         if (from.TcpPort != to.TcpPort)

@@ -9,6 +9,9 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// in it (docs/internals/adr/0001).</summary>
 public sealed record ClusterDefinition
 {
+    /// <summary><c>cluster_name</c>, only for people; null: the cluster has no name.</summary>
+    public string? Name { get; init; }
+
     public required TimingDefinition Timing { get; init; }
 
     /// <summary>Policy for every slot whose resource has no policy of its own.</summary>

@@ -19,18 +19,23 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
 
     private const int WrapColumn = 76;
 
+    /// <summary>The name of the cluster; null: it has none.</summary>
+    public string? Cluster { get; init; }
+
+    private string Tag => Cluster is null ? "" : $"[{Cluster}] ";
+
     public string Subject(ImmutableArray<AlertItem> items)
     {
         var first = items[0];
         var more = items.Length == 1 ? "" : $" (and {items.Length - 1} more)";
-        return $"[drcm] {Word(first)}: {first.What}{more}";
+        return $"[drcm] {Tag}{Word(first)}: {first.What}{more}";
     }
 
     /// <summary>Text for a phone: the worst incident, and the number of others.</summary>
     public string Short(ImmutableArray<AlertItem> items)
     {
         var more = items.Length == 1 ? "" : $" +{items.Length - 1} more";
-        var head = $"drcm {Word(items[0])}: ";
+        var head = $"drcm {Tag}{Word(items[0])}: ";
         var room = ShortCharsMax - head.Length - more.Length;
         var what = items[0].What;
         return $"{head}{(what.Length <= room ? what : what[..(room - 1)] + "…")}{more}";

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Views.Alerts;
 
@@ -22,11 +23,15 @@ public sealed record AlertPayload(
     /// <summary>Number of incidents in one message.</summary>
     public const int IncidentsMax = 50;
 
+    /// <summary>The name of the cluster; absent if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cluster { get; init; }
+
     public static AlertPayload Of(
         string id,
         NodeId from,
         DateTimeOffset now,
-        string subject,
+        AlertText text,
         ImmutableArray<AlertItem> items,
         int most
     ) =>
@@ -35,10 +40,13 @@ public sealed record AlertPayload(
             id,
             from.Value,
             now,
-            subject,
+            text.Subject(items),
             [.. items.Take(Math.Min(most, IncidentsMax)).Select(PayloadIncident.Of)],
             Math.Max(0, items.Length - Math.Min(most, IncidentsMax))
-        );
+        )
+        {
+            Cluster = text.Cluster,
+        };
 }
 
 /// <param name="Key">Identifies the incident. It is the same for its beginning, repetitions and end.</param>

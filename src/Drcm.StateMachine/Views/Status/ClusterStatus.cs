@@ -341,6 +341,10 @@ public sealed record ClusterLine(
     double DeadAfterMs
 )
 {
+    /// <summary>The name of the cluster; absent if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Name { get; init; }
+
     /// <summary>Level of the features that the cluster uses; 0 from an older daemon.</summary>
     public int FeatureLevel { get; init; }
 

@@ -13,6 +13,7 @@ public sealed class DefinitionChangesTests
     /// <summary>Each change is named with its own values, and nothing else is.</summary>
     [Theory]
     [InlineData("initdead = 20", "initdead = 40", "~ initdead 20000 ms -> 40000 ms")]
+    [InlineData("", "cluster_name = shop", "~ cluster_name: no name -> shop")]
     [InlineData("", "link_check = 192.0.2.254", "~ link_check: none -> 192.0.2.254")]
     [InlineData(
         "election_timeout_ms = 500",

@@ -25,6 +25,15 @@ public sealed class AlertTextTests
     );
 
     [Fact]
+    public void SubjectAndShort_ClusterHasAName_ShowIt()
+    {
+        var named = new AlertText(new NodeId("n2"), TimeSpan.Zero) { Cluster = "shop" };
+
+        Assert.Equal("[drcm] [shop] warning: n1 is down", named.Subject([Down]));
+        Assert.Equal("drcm [shop] warning: n1 is down", named.Short([Down]));
+    }
+
+    [Fact]
     public void Body_OneIncident_SaysWhatSinceWhyAndWhatToDo() =>
         Assert.Equal(
             """

@@ -11,8 +11,25 @@ internal static class ClusterKeys
 
     private const int CountMax = 1_000_000;
 
+    /// <summary>The name of the cluster must leave room for the incident in a text message.</summary>
+    private const int NameCharsMax = 40;
+
     public static ImmutableArray<ConfigKey<ClusterDefinition>> All { get; } =
     [
+        Key(
+            "cluster_name",
+            KeyTypes.Text with
+            {
+                Name = "name",
+                Read = (server, key, _, _) => ReadName(server, key),
+            },
+            new(_ => "", "no name"),
+            d => d.Name ?? "",
+            (d, value) => d with { Name = value.Length > 0 ? value : null },
+            "Shown in the status, on the status page and in alerts.",
+            "cluster_name = shop",
+            level: FeatureLevel.Fifth
+        ),
         Key(
             "udpport",
             KeyTypes.Port,
@@ -212,6 +229,20 @@ internal static class ClusterKeys
             LeftOut = leftOut,
             IsOriginal = isOriginal,
         };
+
+    private static string ReadName(KeyValues server, string key)
+    {
+        if (server.Find(key) is not { } token)
+            return "";
+        if (token.Text.Length <= NameCharsMax && Sites.IsName(token.Text))
+            return token.Text;
+        server.Bag.Error(
+            token.At,
+            $"{key} {Diagnostic.Shown(token.Text)} cannot be used",
+            $"use letters, digits, dots and dashes, at most {NameCharsMax}"
+        );
+        return "";
+    }
 
     private static int DeadNodeCount(KeyValues server, ClusterDefinition cluster)
     {

@@ -89,6 +89,7 @@ public static class StatusBuilder
             daemon.Definition.Timing.DeadAfter.TotalMilliseconds
         )
         {
+            Name = daemon.Definition.Name,
             FeatureLevel = seen.State.Level,
             Pair = daemon.Definition.IsPair ? Pair(daemon, seen) : null,
         };
