@@ -17,6 +17,7 @@ using Drcm.Cli.Replicas.SetAside;
 using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching;
 using Drcm.Cli.Watching.Events;
+using Drcm.Cli.Watching.Excerpts;
 using Drcm.Cli.Watching.Status;
 
 namespace Drcm.Cli;
@@ -31,7 +32,7 @@ internal static class DrcmCommand
 
     internal static GroupedHelp Help { get; } =
         new(
-            ("See what runs, and why", "status why events audit ping"),
+            ("See what runs, and why", "status why logs events audit ping"),
             ("Run the cluster", "resource node maintenance cluster alerts"),
             ("Replicated data", "postgres drbd sync aside"),
             ("Set up and change", "config auth agents import"),
@@ -85,6 +86,7 @@ internal static class DrcmCommand
             DemoCommand.Create(),
             StatusCommand.Create(),
             WhyCommand.Create(),
+            LogsCommand.Create(),
             SimulateCommand.Create(),
             DrillCommand.Create(),
             EventsCommand.Create(),

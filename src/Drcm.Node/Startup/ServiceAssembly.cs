@@ -15,6 +15,7 @@ using Drcm.Node.Service.Rotation;
 using Drcm.Node.Service.Scraping;
 using Drcm.Node.Service.SetAside;
 using Drcm.Node.Service.Support;
+using Drcm.Node.Service.Support.Excerpts;
 using Drcm.Node.Spool.Storage;
 using Drcm.Node.Startup.Postgres;
 using Drcm.StateMachine.Views.Protocol;
@@ -117,7 +118,9 @@ internal sealed class ServiceAssembly
         var jobs = new JobParts(_loop, _view, _commands, _forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);
         var disks = DrbdAssembly.Assemble(words, safety, () => log.Leadership.IsSelf);
-        PartHandler.Open(log.Requests, new ReportPlace(identity.ConfigFile, local), _view);
+        var place = new ReportPlace(identity.ConfigFile, local);
+        PartHandler.Open(log.Requests, place, _view);
+        new LogsHandler(identity.Id, place, log.Requests, () => _loop.State).AddTo(words.Routes);
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),
             words.Routes,

@@ -70,4 +70,7 @@ internal static class PeerKind
     /// <summary>Whether the node has another database in the place of a copy; with a yes, it may replace that.
     /// </summary>
     public const byte DatabaseOtherData = 50;
+
+    /// <summary>What resources have logged on the node, for <c>drcm logs</c>.</summary>
+    public const byte Logs = 53;
 }

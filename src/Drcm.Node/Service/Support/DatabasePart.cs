@@ -54,7 +54,7 @@ internal sealed partial record DatabasePart(string Name, DatabaseFiles? Files, s
     )]
     private static partial Regex SecretValue();
 
-    private static async Task<DatabasePart> FindAsync(PostgresDefinition row)
+    public static async Task<DatabasePart> FindAsync(PostgresDefinition row)
     {
         var name = $"postgres/{row.Id.Nickname}";
         using var timeout = new CancellationTokenSource(SearchTimeout);

@@ -45,7 +45,8 @@ public sealed record ControlAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DiskHost? Disk = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Invitation? Invitation = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TimingAdvice? Timing = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TimingAdvice? Timing = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] NodeLogs? Logs = null
 )
 {
     public static ControlAnswer End { get; } = new(Done: true);
@@ -162,6 +163,8 @@ internal sealed class WordOf<T>()
 [JsonSerializable(typeof(SetAsideLine))]
 [JsonSerializable(typeof(PingAnswer))]
 [JsonSerializable(typeof(TimingAdvice))]
+[JsonSerializable(typeof(NodeLogs))]
+[JsonSerializable(typeof(LoggedLine))]
 [JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(CommandAnswer))]
 [JsonSerializable(typeof(WaitedAnswer))]

@@ -15,6 +15,8 @@ public static partial class ControlProtocol
 
     public const string Events = "events";
 
+    public const string Logs = "logs";
+
     public const string Why = "why";
 
     public const string AuditVerify = "audit_verify";

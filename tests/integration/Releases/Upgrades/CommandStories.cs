@@ -23,6 +23,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 0, "ping"),
         (1, 0, "ping --json"),
         (5, 0, "timing"),
+        (5, 0, "logs app1"),
         (1, 0, "status"),
         (1, 0, "status --check"),
         (1, 0, "status --json"),

@@ -100,6 +100,7 @@ internal static class JsonFields
         ("drcm node standby", ControlJson.Default.CommandAnswer),
         ("drcm node standby: --dry-run", ControlJson.Default.ForecastAnswer),
         ("drcm node standby: --wait", ControlJson.Default.WaitedAnswer),
+        ("drcm logs", ControlJson.Default.LoggedLine),
         ("drcm ping", ControlJson.Default.PingAnswer),
         ("drcm postgres status", ControlJson.Default.DatabaseLine),
         ("drcm report", ReportJson.Default.ReportIndex),

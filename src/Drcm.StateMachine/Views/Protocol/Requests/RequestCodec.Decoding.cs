@@ -53,6 +53,7 @@ public static partial class RequestCodec
                 wire.Type,
                 wire.Words
             ),
+            ControlProtocol.Logs => new LogsRequest(wire.Words, wire.Node, wire.Since, wire.Last),
             ControlProtocol.Timing => new TimingRequest(wire.Since),
             ControlProtocol.Why => new WhyRequest(wire.Name, wire.At),
             ControlProtocol.AuditReport => new AuditReportRequest(wire.Words),

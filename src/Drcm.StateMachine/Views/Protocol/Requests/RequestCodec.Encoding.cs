@@ -44,6 +44,7 @@ public static partial class RequestCodec
                 Type = r.Type,
                 Words = r.GroupMembers,
             },
+            LogsRequest r => wire with { Words = r.Resources, Node = r.Node, Since = r.Since, Last = r.Last },
             TimingRequest r => wire with { Since = r.Since },
             WhyRequest r => wire with { Name = r.Subject, At = r.At },
             AuditReportRequest r => wire with { Words = r.Arguments },

@@ -37,6 +37,17 @@ public sealed record EventsRequest(
     ImmutableArray<string>? GroupMembers = null
 ) : ControlRequest(ControlProtocol.Events);
 
+/// <summary>A request for the newest lines that resources have logged on one node.</summary>
+/// <param name="Resources">Each as <c>kind:nickname</c>.</param>
+/// <param name="Node">Null: the node that is asked.</param>
+/// <param name="Last">The number of lines; null: as many as fit.</param>
+public sealed record LogsRequest(
+    ImmutableArray<string>? Resources,
+    string? Node = null,
+    DateTimeOffset? Since = null,
+    int? Last = null
+) : ControlRequest(ControlProtocol.Logs);
+
 /// <summary>A request for the reason why a node or resource is in its state.</summary>
 /// <param name="Subject">A node, a slot, <c>kind:nickname</c> or a nickname.</param>
 /// <param name="At">The time to explain; null: now.</param>

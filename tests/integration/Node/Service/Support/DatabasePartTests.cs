@@ -1,6 +1,7 @@
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Node.Replicas.Postgres;
 using Drcm.Node.Service.Support;
+using Drcm.Node.Service.Support.Excerpts;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
 using Xunit;
@@ -40,11 +41,10 @@ public sealed class DatabasePartTests
             """
         );
 
-        var packed = await NodePart.MakeAsync(
-            new ReportPlace(config, new LocalSettings { SpoolDir = files.Root, LogDir = files.Root }),
-            new NodeKnowledge(null, null, ""),
-            900_000
-        );
+        var place = new ReportPlace(config, new LocalSettings { SpoolDir = files.Root, LogDir = files.Root });
+        var packed = await NodePart.MakeAsync(place, new NodeKnowledge(null, null, ""), 900_000);
+        var excerpt = new LogExcerpt(new("n1"), place, null, 100);
+        excerpt.AddServer(default, new("shop", database.Files, ""), TestContext.Current.CancellationToken);
 
         var part = PartWriter
             .Unpack(packed, int.MaxValue)
@@ -57,5 +57,8 @@ public sealed class DatabasePartTests
             StringComparison.Ordinal
         );
         Assert.DoesNotContain(part, f => f.Value.Contains("Mark3r", StringComparison.Ordinal));
+        Assert.Contains(excerpt.Finish(TestContext.Current.CancellationToken).Lines, line =>
+            line.Text.EndsWith("create role app password ***", StringComparison.Ordinal)
+        );
     }
 }

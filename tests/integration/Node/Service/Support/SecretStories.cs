@@ -61,6 +61,7 @@ public sealed class SecretStories : IAsyncDisposable
                     .Select(l => $"{s.Key}: {l}")
             )
         );
+        Assert.Contains("refused --token ***", shown["logs queue"], StringComparison.Ordinal);
         Assert.All(
             ["apply", "history", "diff", "events tail -n 100", "api/v1/status", Events, "mails", "report"],
             name => Assert.Contains("***", shown[name], StringComparison.Ordinal)
@@ -83,6 +84,7 @@ public sealed class SecretStories : IAsyncDisposable
                     "why service:queue",
                     "why filesystem:share",
                     "why n1",
+                    "logs queue",
                     "simulate --each",
                     "events tail -n 100",
                     "alerts list",

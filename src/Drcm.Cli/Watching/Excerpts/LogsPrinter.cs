@@ -1,0 +1,90 @@
+using System.Text.Json;
+using Drcm.Cli.Shell.Output;
+using Drcm.StateMachine.Views.Text;
+
+namespace Drcm.Cli.Watching.Excerpts;
+
+/// <summary>The output of <c>drcm logs</c>: the lines of all nodes in the order of their times, then new lines as they
+/// arrive. Standard error says what is missing.</summary>
+internal sealed class LogsPrinter(ControlClient client, LogsRequest request, string[] nodes, bool asJson)
+{
+    private const string Elsewhere = "the log files and the journal have them";
+
+    /// <summary>The pause between two requests to a node.</summary>
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+
+    /// <summary>Leaves most connections of the control socket to other commands.</summary>
+    private static readonly SemaphoreSlim Connections = new(8);
+
+    /// <param name="count">The number of past lines; null: as many as possible.</param>
+    public async Task<int> RunAsync(int? count, bool follows, CancellationToken cancellationToken)
+    {
+        // A follower has to know the lines that it does not print, or the next answer would bring them as new ones.
+        var last = follows ? null : count;
+        NodeTail[] tails = [.. nodes.Select(node => new NodeTail(request with { Node = node, Last = last }))];
+        var answers = await Task.WhenAll(tails.Select(tail => AskAsync(tail, cancellationToken)));
+        var lines = answers.SelectMany(answer => answer.Lines).OrderBy(line => line.At).ToList();
+        Print(lines.TakeLast(count ?? NodeLogs.LinesMax));
+        foreach (var (tail, answer) in tails.Zip(answers))
+            PrintNotes(tail, answer);
+        var wanted = count ?? int.MaxValue;
+        if (answers.Any(a => a.IsCut && a.Lines.Length < wanted) || (count is null && lines.Count > NodeLogs.LinesMax))
+            Screen.Complain($"drcm: earlier lines do not fit; {Elsewhere}");
+        // Each node has a loop of its own, so that one that does not answer holds up no other. Only errors end it.
+        if (follows)
+            await await Task.WhenAny(tails.Select(tail => FollowAsync(tail, cancellationToken)));
+        if (answers.All(answer => answer.ReadAt is null))
+            return ExitCodes.Unavailable;
+        if (lines.Count == 0 && wanted > 0)
+            Screen.Complain("drcm: no lines were found; drcm events tail shows what drcm itself has done");
+        return ExitCodes.Success;
+    }
+
+    private async Task FollowAsync(NodeTail tail, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(Pace, cancellationToken);
+            var news = await AskAsync(tail, cancellationToken);
+            PrintNotes(tail, news);
+            if (news.IsCut)
+                Screen.Complain($"drcm: {tail.Next.Node}: too many lines, so some are left out; {Elsewhere}");
+            Print(news.Lines);
+        }
+    }
+
+    private async Task<NodeLogs> AskAsync(NodeTail tail, CancellationToken cancellationToken)
+    {
+        await Connections.WaitAsync(cancellationToken);
+        try
+        {
+            return tail.Take(await client.OneAsync(tail.Next, answer => answer.Logs, cancellationToken));
+        }
+        catch (ControlException e) when (e.Code == ExitCodes.Unavailable)
+        {
+            return tail.Take(NodeLogs.Missing(e.Message));
+        }
+        finally
+        {
+            Connections.Release();
+        }
+    }
+
+    private static void PrintNotes(NodeTail tail, NodeLogs answer)
+    {
+        foreach (var note in answer.Notes)
+            Screen.Complain($"drcm: {tail.Next.Node}: {note}");
+    }
+
+    /// <summary>One write, so that the lines of two nodes do not mix.</summary>
+    private void Print(IEnumerable<LoggedLine> lines) =>
+        Console.Out.Write(string.Concat(lines.Select(line => $"{TextOf(line)}\n")));
+
+    private string TextOf(LoggedLine line)
+    {
+        if (asJson)
+            return JsonSerializer.Serialize(line, ControlJson.Default.LoggedLine);
+        var resource = request.Resources is { Length: > 1 } ? $"{line.Resource}  " : "";
+        return $"{TimeText.Exact(line.At)}  {line.Node.PadRight(nodes.Max(n => n.Length))}  {resource}{line.Text}";
+    }
+}

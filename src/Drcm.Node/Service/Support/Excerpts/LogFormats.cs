@@ -1,0 +1,89 @@
+using System.Text.RegularExpressions;
+
+namespace Drcm.Node.Service.Support.Excerpts;
+
+/// <summary>A line of a log without its time, and the indented lines that follow it.</summary>
+internal sealed record TimedEntry(DateTimeOffset At, string Text, string[] More);
+
+/// <summary>The formats of the logs that <c>drcm logs</c> reads. Lines and entries are ordered from the newest to the
+/// oldest.</summary>
+internal static partial class LogFormats
+{
+    /// <summary>The offset of each time zone is a multiple of this.</summary>
+    private static readonly TimeSpan ZoneStep = TimeSpan.FromMinutes(15);
+
+    /// <summary>The log of a kind of resource. Each text begins with the resource.</summary>
+    public static IEnumerable<TimedEntry> OfScripts(IEnumerable<string> lines) =>
+        Entries(lines, word => word.EndsWith('Z') ? Time(word) : null);
+
+    /// <summary>The output of <c>journalctl --output=short-unix</c>.</summary>
+    public static IEnumerable<TimedEntry> OfJournal(IEnumerable<string> lines) =>
+        Entries(lines, word =>
+            UnixTime().IsMatch(word)
+                ? DateTimeOffset.UnixEpoch.AddTicks(
+                    (long)(decimal.Parse(word, CultureInfo.InvariantCulture) * TimeSpan.TicksPerSecond)
+                )
+                : null
+        );
+
+    /// <summary>The log of PostgreSQL. Its abbreviations of time zones are ambiguous, so the offset follows from the
+    /// newest line. A line with another zone keeps its own time in its text.</summary>
+    /// <param name="writtenAt">When the newest line was written.</param>
+    /// <exception cref="IOException">There are lines, but none has a time.</exception>
+    public static IEnumerable<TimedEntry> OfServer(IEnumerable<string> lines, DateTimeOffset writtenAt)
+    {
+        var (newestZone, offset, hasLines) = ("", TimeSpan.Zero, false);
+        foreach (var line in lines.Where(l => !l.StartsWith('\t')))
+        {
+            hasLines = true;
+            var stamp = ServerTime().Match(line);
+            if (Time(stamp.Groups["time"].Value) is not { } local)
+                continue;
+            var zone = stamp.Groups["zone"].Value;
+            if (newestZone.Length == 0)
+                (newestZone, offset) = (zone, ZoneStep * Math.Round((local - writtenAt) / ZoneStep));
+            var text = zone == newestZone ? line.Remove(stamp.Index, stamp.Length) : line;
+            yield return new(zone is "UTC" or "GMT" ? local : local - offset, text, []);
+        }
+        if (hasLines && newestZone.Length == 0)
+            throw new IOException("the lines of the server's log have no time; add %m to log_line_prefix");
+    }
+
+    /// <summary>Whether an entry of a script is a monitor that has succeeded and printed nothing.</summary>
+    public static bool IsSilentMonitor(TimedEntry entry) =>
+        entry.More.All(string.IsNullOrWhiteSpace) && GoodMonitor().IsMatch(entry.Text);
+
+    private static IEnumerable<TimedEntry> Entries(IEnumerable<string> lines, Func<string, DateTimeOffset?> timeOf)
+    {
+        var more = new Stack<string>();
+        foreach (var line in lines)
+        {
+            if (line.StartsWith(' '))
+            {
+                more.Push(line);
+                continue;
+            }
+            if (line.Split(' ', 2) is [var word, var text] && timeOf(word) is { } at)
+                yield return new(at, text, more.ToArray());
+            more.Clear();
+        }
+    }
+
+    private static DateTimeOffset? Time(string text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+            ? at
+            : null;
+
+    [GeneratedRegex(@"^[0-9]{10}\.[0-9]{6}$", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex UnixTime();
+
+    [GeneratedRegex(
+        @"(?<time>2\d{3}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d{3})?) (?<zone>[\w+-]+) ?",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
+    private static partial Regex ServerTime();
+
+    [GeneratedRegex(@"^\S+ watch token .*\bexit 0 ", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex GoodMonitor();
+}
