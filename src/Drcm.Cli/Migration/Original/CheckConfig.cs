@@ -65,7 +65,9 @@ internal static class CheckConfig
 
     /// <summary>The original knows no short rows, so it gets whole rows and the lists of the nodes.</summary>
     private static OriginalFile FileOf(string text, CmConfigFile read) =>
-        new(read is { IsShort: true, Definition: { } whole } ? CanonicalText.Render(whole, read.Local) : text);
+        new(
+            read is { IsShort: true, Definition: { } whole } ? CanonicalText.Render(whole.Unranked(), read.Local) : text
+        );
 
     private static string Stamped(OriginalFile file, IEnumerable<string> lines)
     {

@@ -17,11 +17,14 @@ internal static class UnappliedEdit
         if (state.Definition is not { } inForce)
             return [];
         var file = OwnFile.Of(OwnFile.Text(configFile));
-        if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText))
+        var own = file.Definition;
+        if (own is not null && CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(own)))
             return [];
         if (unwritten is not null)
             return [new UnfitReport(new HostFault(HostFaultKind.Unwritten).ToString(), unwritten)];
-        var why = file.Definition is { } own
+        if (!StoredRanking.IsIn(state.DefinitionText))
+            own = own?.Unranked();
+        var why = own is not null
             ? string.Join("; ", DefinitionChanges.Between(inForce, own, isPublic: true))
             : "it has errors";
         if (why.Length == 0)

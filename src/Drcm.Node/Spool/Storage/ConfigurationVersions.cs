@@ -76,9 +76,9 @@ internal sealed partial class ConfigurationVersions(
         var own = OwnFile.Text(configFile);
         return
             OwnFile.Of(own).Definition is { } definition
-            && CanonicalText.AreOfSameFile(CanonicalText.Render(definition), configured.Definition)
+            && CanonicalText.AreOfSameFile(configured.Definition, CanonicalText.Render(definition))
             ? own
-            : configured.Definition;
+            : StoredRanking.Without(configured.Definition);
     }
 
     [LoggerMessage(

@@ -92,7 +92,7 @@ internal sealed partial class ConfigurationWriter(
         // An edited file that means the same for the cluster stays, because it may have settings for this node alone.
         if (
             edited is null
-            || !CanonicalText.AreOfSameFile(edited.Definition, definition)
+            || !CanonicalText.AreOfSameFile(definition, edited.Definition)
             || OwnFile.Text(configFile) != edited.File
         )
             Replace(index, file);

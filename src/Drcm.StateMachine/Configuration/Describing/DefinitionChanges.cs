@@ -191,13 +191,18 @@ public static class DefinitionChanges
     }
 
     /// <summary>For each home of a resource, that node and its backup nodes.</summary>
-    private static ILookup<ResourceId, string> PlacesOf(ClusterDefinition definition) =>
-        Topology
-            .Of(definition)
-            .InOrder.ToLookup(
-                slot => slot.Id.Resource,
-                slot => string.Join(' ', slot.Candidates.Select(c => definition.Nodes[c].Id))
-            );
+    private static ILookup<ResourceId, string> PlacesOf(ClusterDefinition definition)
+    {
+        var topology = Topology.Of(definition);
+        return topology.InOrder.ToLookup(slot => slot.Id.Resource, slot => Names(slot.Candidates) + Ranked(slot));
+
+        string Names(IEnumerable<int> places) => string.Join(' ', places.Select(c => definition.Nodes[c].Id));
+
+        string Ranked(SlotTopology slot) =>
+            slot.RankedBackups == 0 || topology.Sites.IsEmpty
+                ? ""
+                : $" (the order up to {definition.Nodes[slot.Candidates[slot.RankedBackups]].Id} wins over sites)";
+    }
 
     /// <summary>One line for each resource or group that gets other nodes.</summary>
     private static IEnumerable<string> Places(ClusterDefinition from, ClusterDefinition to)

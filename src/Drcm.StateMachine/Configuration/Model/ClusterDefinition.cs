@@ -57,8 +57,8 @@ public sealed record ClusterDefinition
             .SelectMany(n => n.KeepAliveAddresses)
             .Concat(Resources.OfType<IpAddressDefinition>().SelectMany(r => r.NormalAddresses));
 
-    /// <summary>The nodes in file order, which decides between backup nodes (docs/internals/architecture.md, Resources
-    /// and slots).</summary>
+    /// <summary>The nodes in file order, which decides between backup nodes that <see cref="Rankings"/> does not
+    /// name.</summary>
     public required ImmutableArray<NodeDefinition> Nodes { get; init; }
 
     /// <summary>The resources, sorted by kind. Those of the same kind are in file order.</summary>
@@ -66,6 +66,11 @@ public sealed record ClusterDefinition
 
     /// <summary><c>[CM_GROUPS]</c>, in file order. The lists of the nodes name the members, not the group.</summary>
     public ImmutableArray<GroupDefinition> Groups { get; init; } = [];
+
+    /// <summary>The backup nodes that <c>nodes=</c> names for a resource, in its order. They come before the others,
+    /// whatever their sites. A list that makes no difference is left out.</summary>
+    public ImmutableSortedDictionary<ResourceId, ImmutableArray<NodeId>> Rankings { get; init; } =
+        ImmutableSortedDictionary<ResourceId, ImmutableArray<NodeId>>.Empty;
 
     /// <summary><c>[CM_CHECKS]</c>, in file order.</summary>
     public ImmutableArray<CheckDefinition> Checks { get; init; } = [];
@@ -82,6 +87,9 @@ public sealed record ClusterDefinition
 
     /// <summary>Recipients of alerts, in file order; empty: none.</summary>
     public ImmutableArray<AlertRow> Alerts { get; init; } = [];
+
+    /// <summary>This definition as a cluster uses it that does not rank by <c>nodes=</c> yet.</summary>
+    public ClusterDefinition Unranked() => Rankings.IsEmpty ? this : this with { Rankings = Rankings.Clear() };
 
     /// <summary>The node with this host name. A name with a domain also matches the same name without one, if only one
     /// node fits. Null if there is none.</summary>

@@ -231,19 +231,29 @@ public sealed class Topology
             }
         }
         var groups = GroupDefinition.ByMember(definition.Groups);
-        return candidates.ToImmutableSortedDictionary(
-            c => c.Key,
-            c => new SlotTopology(c.Key, resources[c.Key.Resource], [.. c.Value])
+        return candidates.ToImmutableSortedDictionary(c => c.Key, c => Slot(c.Key, c.Value));
+
+        SlotTopology Slot(SlotId id, List<int> listed)
+        {
+            int[] ranked =
+            [
+                .. definition
+                    .Rankings.GetValueOrDefault(id.Resource, [])
+                    .SelectMany(node => listed.Skip(1).Where(c => definition.Nodes[c].Id == node)),
+            ];
+            var ordered = ranked.Length == 0 ? listed : ranked.Prepend(listed[0]).Union(listed);
+            return new SlotTopology(id, resources[id.Resource], [.. ordered])
             {
-                Group = groups.GetValueOrDefault(c.Key.Resource),
-            }
-        );
+                Group = groups.GetValueOrDefault(id.Resource),
+                RankedBackups = ranked.Length,
+            };
+        }
     }
 }
 
 /// <summary>One slot of a definition.</summary>
-/// <param name="candidates">Positions in <see cref="ClusterDefinition.Nodes"/>: the home node, then the backups in file
-/// order.</param>
+/// <param name="candidates">Positions in <see cref="ClusterDefinition.Nodes"/>: the home node, then the backups of
+/// <see cref="ClusterDefinition.Rankings"/>, then the others in file order.</param>
 public sealed class SlotTopology(SlotId id, ResourceDefinition resource, ImmutableArray<int> candidates)
 {
     private Unit? _unit;
@@ -253,6 +263,9 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     public ResourceDefinition Resource { get; } = resource;
 
     public ImmutableArray<int> Candidates { get; } = candidates;
+
+    /// <summary>The number of backups that have their place from <see cref="ClusterDefinition.Rankings"/>.</summary>
+    public int RankedBackups { get; init; }
 
     /// <summary>The slots that run together with this one, and the slot itself.</summary>
     public Unit Unit
@@ -281,6 +294,9 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     /// <summary>True if failures of the slot never move it: in a group, a faulty crontab is no reason to move a
     /// database.</summary>
     public bool IsOnlyReported => Group is not null && Id.Resource.Kind == ResourceKind.Cron;
+
+    /// <summary>The rank of a place in <see cref="Candidates"/>. Sites decide only between equal ranks.</summary>
+    internal int RankAt(int place) => RankedBackups == 0 ? 0 : Math.Min(place, RankedBackups + 1);
 
     internal void Follow(ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses)
     {

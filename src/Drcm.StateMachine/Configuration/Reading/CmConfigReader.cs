@@ -45,6 +45,7 @@ public static class CmConfigReader
             UseRule = UseRule.Second,
             GoesAlone = !OutsideAddresses.AreNoArbitrators(server),
             Nodes = nodes.Read(),
+            Rankings = nodes.Rankings(),
             Resources = resources,
             Groups = groupLists.Housed,
             Checks = checks.All,

@@ -56,6 +56,13 @@ internal sealed class NodeReader(
         ];
     }
 
+    /// <inheritdoc cref="ClusterDefinition.Rankings"/>
+    public ImmutableSortedDictionary<ResourceId, ImmutableArray<NodeId>> Rankings() =>
+        resources
+            .Keys.Select(id => KeyValuePair.Create(id, places.RankingOf(groups.Of(id)?.Name ?? id.ToString())))
+            .Where(ranking => !ranking.Value.IsEmpty)
+            .ToImmutableSortedDictionary();
+
     private ImmutableArray<ResourceId> Homes(NodeSection node)
     {
         var homes = ImmutableArray.CreateBuilder<ResourceId>();

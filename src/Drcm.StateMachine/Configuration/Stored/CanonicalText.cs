@@ -23,8 +23,6 @@ public static class CanonicalText
     /// of fence agents.</summary>
     public static string Render(ClusterDefinition definition, LocalSettings? local)
     {
-        if (local is not null)
-            definition = GroupListing.Of(definition);
         var bare = Write(definition, local, quotes: false);
         return (bare.NeedsQuotes ? Write(definition, local, quotes: true) : bare).ToString();
     }
@@ -34,15 +32,20 @@ public static class CanonicalText
     public static bool NeedsQuotes(ClusterDefinition definition) =>
         Write(definition, local: null, quotes: false).NeedsQuotes;
 
-    /// <summary>True if two stored texts come from the same cm.cfg. They may differ in their <see cref="UseRule"/>,
-    /// which no cm.cfg contains.</summary>
-    public static bool AreOfSameFile(string one, string other) => StoredRule.Without(one) == StoredRule.Without(other);
+    /// <summary>True if a stored text comes from the cm.cfg with that canonical text. They may differ in their
+    /// <see cref="UseRule"/>, which no cm.cfg contains, and in a ranking that has not begun yet.</summary>
+    public static bool AreOfSameFile(string stored, string file) =>
+        StoredRule.Without(stored)
+        == StoredRule.Without(StoredRanking.IsIn(stored) ? StoredRanking.With(file) : StoredRanking.Without(file));
 
     /// <summary>A canonical text as the log stores it, with the rule that the cluster has chosen.</summary>
     public static string Under(UseRule rule, string text) => StoredRule.With(text, rule);
 
     private static CanonicalWriter Write(ClusterDefinition definition, LocalSettings? local, bool quotes)
     {
+        var ends = RankedRows.Ends(local is null ? definition.Unranked() : definition);
+        if (local is not null)
+            definition = GroupListing.Of(RankedRows.Rest(definition));
         var text = new CanonicalWriter(quotes).Append(
             quotes && local is null ? StoredSection.QuotedHead : StoredSection.Head
         );
@@ -57,11 +60,11 @@ public static class CanonicalText
             RowsOf(
                 text,
                 kind.Section,
-                definition.Resources.Where(r => r.Id.Kind == kind.Kind).Select(r => r.Columns.AsEnumerable())
+                definition.Resources.Where(r => r.Id.Kind == kind.Kind).Select(r => r.Columns.Concat(ends[$"{r.Id}"]))
             );
         if (!definition.Resources.IsEmpty)
             OptionRows(text, KindLayout.All.SelectMany(k => definition.Resources.Where(r => r.Id.Kind == k.Kind)));
-        RowsOf(text, GroupDefinition.Section, definition.Groups.Select(g => g.Values));
+        RowsOf(text, GroupDefinition.Section, definition.Groups.Select(g => g.Values.Concat(ends[g.Name])));
         RowsOf(text, CheckDefinition.Section, definition.Checks.Select(c => c.Values));
         foreach (var lines in definition.ServerLines.GroupBy(l => l.Section))
             RowsOf(text, lines.Key, lines.Select(l => (string[])[l.Database, l.Text]));
@@ -73,6 +76,7 @@ public static class CanonicalText
                 NodeKeys.All,
                 local is null ? node : node with { Fence = node.Fence?.WithoutSecrets() }
             );
+        RowsOf(text, StoredRanking.Section, StoredRanking.Rows(definition));
         return text;
     }
 
@@ -140,7 +144,9 @@ public static class ConfigDigest
     /// <param name="canonicalText">Text from <see cref="CanonicalText.Render(ClusterDefinition)"/>, or as the log
     /// stores it.</param>
     public static string OfText(string canonicalText) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(StoredRule.Without(canonicalText))));
+        Convert.ToHexStringLower(
+            SHA256.HashData(Encoding.UTF8.GetBytes(StoredRule.Without(StoredRanking.Without(canonicalText))))
+        );
 }
 
 /// <summary>Builds a <see cref="CanonicalText"/>, and notes whether its values need quotes.</summary>

@@ -78,6 +78,7 @@ public static class FeatureTable
             d.Resources.Any(r => r is DatabaseDefinition { Sync: SyncMode.Sites })
         ),
         new(FeatureLevel.Fifth, "the site of the last owner of a slot in the state"),
+        new(FeatureLevel.Fifth, "the ranking of nodes= in a stored configuration"),
         new(FeatureLevel.Fifth, "the early successors of a new primary in the state"),
         new(FeatureLevel.Fifth, "the time of a switchover in the state"),
         new(FeatureLevel.Fifth, "a row with one address for each network", d =>

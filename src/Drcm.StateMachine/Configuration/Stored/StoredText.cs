@@ -20,6 +20,7 @@ public static class StoredText
         var (replications, alerts) = (ImmutableArray<ReplicationDefinition>.Empty, ImmutableArray<AlertRow>.Empty);
         var (groups, checks) = (ImmutableArray<GroupDefinition>.Empty, ImmutableArray<CheckDefinition>.Empty);
         var serverLines = ImmutableArray.CreateBuilder<ServerLine>();
+        var rankings = ClusterKeys.Blank.Rankings;
         StoredPairs? server = null;
         foreach (var section in StoredSection.Cut(text))
         {
@@ -43,6 +44,9 @@ public static class StoredText
                 case "CM_ALERTS":
                     alerts = [.. section.Lines.Select(StoredRows.Alert)];
                     break;
+                case StoredRanking.Section:
+                    rankings = StoredRanking.Read(section);
+                    break;
                 case var name when ServerSection.All.Any(s => s.Name == name):
                     serverLines.AddRange(section.Lines.Select(line => StoredRows.OfServer(name, line)));
                     break;
@@ -61,6 +65,7 @@ public static class StoredText
             Nodes = nodes.ToImmutable(),
             Resources = resources.Read(),
             Groups = groups,
+            Rankings = rankings,
             Checks = checks,
             Replications = replications,
             Alerts = alerts,

@@ -29,6 +29,7 @@ public static class DatabaseViews
                     n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id)
                 )
                 .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))
+                .ThenBy(n => slot.RankAt(Array.IndexOf(all, n.Id)))
                 .ThenBy(n => lastSite is not null && sites.Of(n.Id) != lastSite),
         ];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];

@@ -133,8 +133,9 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             : new Placed(null, WhyNobody(topology, slot));
     }
 
-    /// <summary>The home node, then the backups at the site of the last owner, then the others. A silent backup at that
-    /// site comes last: the hosts of a lost site are not all declared down at the same moment.</summary>
+    /// <summary>The home node, then the backups that <c>nodes=</c> names, then those at the site of the last owner,
+    /// then the others. A silent backup at that site comes last: the hosts of a lost site are not all declared down at
+    /// the same moment.</summary>
     private ImmutableArray<int> Ranked(SlotTopology topology, SlotState? slot)
     {
         var site = slot?.Owner is { } owner ? Topology.Of(State.Definition!).Sites.Of(owner) : slot?.LastSite;
@@ -146,6 +147,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             .. topology
                 .Candidates.OrderBy(c => nodes[c].Id != topology.Id.Home)
                 .ThenBy(c => nodes[c].Site == site && IsOverdue(nodes[c].Id))
+                .ThenBy(c => topology.RankAt(topology.Candidates.IndexOf(c)))
                 .ThenBy(c => nodes[c].Site != site),
         ];
 

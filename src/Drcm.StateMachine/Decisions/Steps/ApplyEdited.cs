@@ -15,7 +15,7 @@ internal static class ApplyEdited
         if (state.Level < FeatureLevel.Second || view.Edited is not { } edited || edited.After != state.ConfiguredAt)
             return false;
         // Only comments or settings of single nodes have changed.
-        if (CanonicalText.AreOfSameFile(edited.Definition, state.DefinitionText))
+        if (CanonicalText.AreOfSameFile(state.DefinitionText, edited.Definition))
             return false;
         var reachable = view
             .Reports.Values.Where(r => r.IsFresh && state.Nodes.ContainsKey(r.Report.Node))

@@ -32,7 +32,7 @@ public static class PredictedView
     {
         var first = Replication.Predictions.Aggregate(ClusterState.Empty, (state, k) => k.SetUp(state, definition));
         // The definition as the leader will store it. A large one is then read and related only once.
-        var text = CanonicalText.Under(UseRule.Second, CanonicalText.Render(definition));
+        var text = StoredRanking.With(CanonicalText.Under(UseRule.Second, CanonicalText.Render(definition)));
         definition = DefinitionText.Read(text, out _) ?? definition;
         var reports = definition
             .Nodes.Where(n => n.IsActive)

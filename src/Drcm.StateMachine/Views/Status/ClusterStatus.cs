@@ -401,7 +401,7 @@ public sealed record PathLine(string From, string To, double? HeardMs, bool IsAl
 /// <param name="Token">Log index of the newest assignment; 0: never assigned.</param>
 /// <param name="Failures">Failures counted against a node for this slot.</param>
 /// <param name="LastFailure">Empty if there was none since the last clear.</param>
-/// <param name="Backups">Nodes that may take it over, in file order.</param>
+/// <param name="Backups">Nodes that may take it over, in their order.</param>
 /// <param name="Description">What the resource is: address and interface, service name, mount.</param>
 public sealed record SlotLine(
     string Slot,

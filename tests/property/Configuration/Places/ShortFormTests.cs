@@ -122,14 +122,6 @@ public sealed class ShortFormTests
         Assert.Contains(expected, error.Render("cm.cfg"), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Read_BackupsInAnotherOrderThanTheirSections_Warns()
-    {
-        var finding = Sample.Single(File("[CM_SERVICES]\nweb, nginx, nodes=n1 n3 n2"));
-
-        Assert.EndsWith("in the order of their sections: n2, n3", finding.What, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("nodes=3 ensure", "nodes=3 ensure")]
     [InlineData("nodes=all check", "nodes=all check")]

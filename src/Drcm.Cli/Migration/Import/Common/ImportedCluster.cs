@@ -132,7 +132,7 @@ internal sealed class ImportedCluster
     /// <summary>The end of a row. It names each node, because a later one may lack the resource.</summary>
     private string NodesOf(ImportedListing row)
     {
-        var names = Nodes.Select(n => n.Name).Where(row.Backups.Contains).Prepend(row.Home).Distinct();
+        var names = row.Backups.Where(name => Nodes.Exists(n => n.Name == name)).Prepend(row.Home).Distinct();
         return IsGrouped(row) || !IsShort(row) ? "" : $", nodes={Escaped(string.Join(' ', names))}";
     }
 

@@ -194,11 +194,6 @@ internal sealed class KeepalivedImport
                 Notify(node, entry, home, backups, isFirst: entry == router.First);
             foreach (var (_, entry) in router.Members)
                 Settle(entry);
-            if (!backups.SequenceEqual(_cluster.Nodes.Select(n => n.Name).Where(backups.Contains)))
-                _cluster.Leave(
-                    $"vrrp_instance {router.Name}: backups take over in the order of the file, not by priority; "
-                        + "order the [CM_NODE] sections so"
-                );
         }
         if (owner.Name == SyncGroup)
             Notify(home, owner, home, backups, isFirst: true);

@@ -70,13 +70,6 @@ internal sealed class PacemakerPlaces(
             _homes[unit.Name] = home.Name;
             cluster.Change(unit.Name, listing => listing with { Home = home.Name, Backups = byScore });
         }
-        if (!byScore.SequenceEqual(cluster.Nodes.Select(n => n.Name).Where(n => byScore.Contains(n))))
-        {
-            cluster.Leave(
-                $"{Names(set)}: backups take over in the order of the file, and the scores prefer "
-                    + $"{string.Join(", ", byScore)}; order the [CM_NODE] sections so"
-            );
-        }
         Returns(set, home.Score, backups.Length == 0 ? 0 : backups.Max(b => b.Score));
     }
 

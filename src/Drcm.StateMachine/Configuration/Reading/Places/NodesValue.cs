@@ -11,11 +11,9 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
 
     /// <summary>For cm.cfg(5), the template and the configuration page.</summary>
     public const string Remark =
-        "To say where a resource or a group runs, end its row with nodes=. With nodes=n1 n2, the home node is "
-        + "n1 and the backup node is n2. With nodes=all, the first node in the file is the home node, and all "
-        + "others are backup nodes, including nodes that join later. Witnesses are left out. To choose another "
-        + "home node, write nodes=n2 all. Backup nodes take over in the order of "
-        + "their [CM_NODE] sections.";
+        "To say where a resource or a group runs, end its row with nodes=. With nodes=n1 n3 n2, the home node is "
+        + "n1, the first backup node is n3, and the second is n2. nodes=all means every node except witnesses, in the "
+        + "order of the file, including nodes that join later. To choose another home node, write nodes=n2 all.";
 
     internal const string Misplaced = $"write {Key}= as the last value, with blanks between the names: {Key}=n1 n2";
 

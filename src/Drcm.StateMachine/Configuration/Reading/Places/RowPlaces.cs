@@ -8,6 +8,7 @@ internal sealed class RowPlaces
     private readonly ImmutableSortedDictionary<string, NodesValue> _values;
     private readonly DiagnosticBag _bag;
     private readonly Dictionary<string, ImmutableArray<NodeId>> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ImmutableArray<NodeId>> _rankings = new(StringComparer.Ordinal);
 
     public RowPlaces(
         ImmutableArray<NodeSection> nodes,
@@ -27,6 +28,9 @@ internal sealed class RowPlaces
     public NodeId? HomeOf(string name) => _places.GetValueOrDefault(name, []) is [var home, ..] ? home : null;
 
     public bool IsBackup(NodeId node, string name) => _places.GetValueOrDefault(name, []).IndexOf(node) > 0;
+
+    /// <summary>The backup nodes that the row names; empty if their order makes no difference.</summary>
+    public ImmutableArray<NodeId> RankingOf(string name) => _rankings.GetValueOrDefault(name, []);
 
     /// <summary>Reports an entry in the list of a node if the row says itself where it runs.</summary>
     public bool IsBothWays(string name, string key, CmToken entry)
@@ -58,13 +62,15 @@ internal sealed class RowPlaces
         }
         var all = value.Words.Any(w => w.Text == NodesValue.All) ? Everybody(value) : [];
         ImmutableArray<NodeId> nodes = [.. named.Union(all)];
-        ImmutableArray<NodeId> inOrder = [.. _nodes.Select(n => n.Id).Intersect(nodes.Skip(1))];
-        if (!inOrder.SequenceEqual(nodes.Skip(1)))
+        var isInOrder = _nodes.Select(n => n.Id).Intersect(nodes.Skip(1)).SequenceEqual(nodes.Skip(1));
+        if (!isInOrder || (nodes.Length > 2 && _nodes.Any(n => n.Site.Length > 0)))
+            _rankings[name] = [.. named.Skip(1)];
+        if (named.Count > 1 && nodes.Length > named.Count && value.Words[^1].Text != NodesValue.All)
         {
             _bag.Warn(
                 value.At,
-                $"the backup nodes of {name} take over in the order of their sections: {Words.List(inOrder)}",
-                "write them in that order, or change the order of the [CM_NODE] sections"
+                $"{name} prefers the nodes that it names to all others: {Words.List(nodes)}",
+                "write all at the end, or name each node"
             );
         }
         return nodes;

@@ -11,9 +11,10 @@ internal static class SlotLines
 {
     public static ImmutableArray<SlotLine> Of(NodeSnapshot seen, ClusterDefinition definition)
     {
-        var backups = definition
-            .Nodes.SelectMany(n => n.Backups.Distinct(), (n, slot) => (slot, n.Id))
-            .ToLookup(b => b.slot, b => b.Id.Value);
+        var backups = Topology
+            .Of(definition)
+            .InOrder.SelectMany(slot => slot.Candidates.Skip(1), (slot, place) => (slot.Id, place))
+            .ToLookup(b => b.Id, b => definition.Nodes[b.place].Id.Value);
         return
         [
             .. seen.State.Slots.Values.Select(s =>
