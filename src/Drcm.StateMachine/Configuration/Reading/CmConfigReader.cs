@@ -70,12 +70,18 @@ public static class CmConfigReader
             Sources = Positions.Collect(server, sections, sorted.Resources, options, checks, alerts),
             NodesValues = placed,
             IsShort = sorted.Resources.AreShort || !placed.IsEmpty,
+            HasSpellings = sorted.Resources.HavePrefix || placed.Values.Any(value => value.HasCommas),
         };
     }
 
     /// <summary>The features of the file's syntax that releases of this feature level cannot read.</summary>
     public static ImmutableArray<Feature> Missing(string text, int level) =>
-        level < FeatureTable.ShortForm.Level && Read(text).IsShort ? [FeatureTable.ShortForm] : [];
+        (level < FeatureTable.Spellings.Level ? Read(text) : null) switch
+        {
+            { HasSpellings: true } => [FeatureTable.Spellings],
+            { IsShort: true } when level < FeatureTable.ShortForm.Level => [FeatureTable.ShortForm],
+            _ => [],
+        };
 
     /// <summary>Sections and lines as written, without comments; for programs that show the file instead of applying
     /// it.</summary>
@@ -212,6 +218,9 @@ public sealed record CmConfigFile
 
     /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>
     public required bool IsShort { get; init; }
+
+    /// <summary>True if a row needs <see cref="FeatureTable.Spellings"/>.</summary>
+    public bool HasSpellings { get; init; }
 
     public bool HasErrors => Diagnostics.Any(d => d.Severity == Severity.Error);
 }

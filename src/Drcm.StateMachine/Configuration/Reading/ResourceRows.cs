@@ -29,6 +29,9 @@ internal sealed class ResourceRows(DiagnosticBag bag)
     /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>
     public bool AreShort { get; private set; }
 
+    /// <summary>True if an address is written with its prefix length.</summary>
+    public bool HavePrefix { get; private set; }
+
     /// <param name="nodeNames">They tell <c>nodes=</c> from a command that begins like that.</param>
     /// <param name="hasLists">A node has a list that may name the row, so it needs no <c>nodes=</c>.</param>
     public void Add(KindLayout kind, CmLine line, IReadOnlySet<string> nodeNames, bool hasLists)
@@ -41,12 +44,15 @@ internal sealed class ResourceRows(DiagnosticBag bag)
             && count <= kind.Fields.Length
             && (
                 (kind.Kind == ResourceKind.Application && !nodes.Names(nodeNames))
+                || (kind.Kind == ResourceKind.Application && nodes.HasCommas)
                 || (hasLists && nodes.MayBeCommand(nodeNames))
             )
         )
             nodes = null;
         line = nodes?.Before(line) ?? line;
         var written = line.Values();
+        if (kind.Kind == ResourceKind.Ip && AddressPrefix.Split(written) is { } split)
+            (written, HavePrefix, AreShort) = (split, true, true);
         var values = ShortRow.Completed(kind, [.. written.Select(v => v.Text)]) is { } whole
             ? written.AddRange(whole.Skip(written.Length).Select(text => written[^1] with { Text = text }))
             : written;

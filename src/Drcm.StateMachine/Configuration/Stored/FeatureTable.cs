@@ -18,6 +18,9 @@ public static class FeatureTable
     /// every node stores the applied file and reads it at its next start.</summary>
     public static Feature ShortForm { get; } = new(FeatureLevel.Fourth, "a row with nodes= or without its script");
 
+    /// <summary>Further spellings in cm.cfg. They need a level as <see cref="ShortForm"/> does.</summary>
+    public static Feature Spellings { get; } = new(FeatureLevel.Fifth, "a row with ADDRESS/PREFIX or nodes=A,B");
+
     /// <summary>All features. Rows are added, never removed.</summary>
     public static ImmutableArray<Feature> All { get; } =
     [
@@ -78,6 +81,10 @@ public static class FeatureTable
             d.Resources.Any(r => r is DatabaseDefinition { Sync: SyncMode.Sites })
         ),
         new(FeatureLevel.Fifth, "the site of the last owner of a slot in the state"),
+        Spellings,
+        new(FeatureLevel.Fifth, "a prefix length without an interface", d =>
+            d.Resources.Any(r => r is IpAddressDefinition { Prefix: not null })
+        ),
         new(FeatureLevel.Fifth, "the ranking of nodes= in a stored configuration"),
         new(FeatureLevel.Fifth, "the early successors of a new primary in the state"),
         new(FeatureLevel.Fifth, "the time of a switchover in the state"),

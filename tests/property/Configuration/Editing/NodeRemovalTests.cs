@@ -94,6 +94,7 @@ public sealed class NodeRemovalTests
     [InlineData("n1 n2 n3", "n1", "n1", "n2", "n3 n2")]
     [InlineData("n1 n4 n3 n2", "n1", null, "", "n4 n3 n2")]
     [InlineData("n1 n4 n3 n2", "n3", null, "", "n1 n4 n2")]
+    [InlineData("n1,n4, n3", "n4", null, "", "n1 n3")]
     [InlineData("all", "n1", null, "", "all")]
     [InlineData("all", "n3", null, "", "all")]
     [InlineData("all", "n1", "n4", "", "n4 all")]

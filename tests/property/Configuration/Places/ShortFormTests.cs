@@ -100,8 +100,12 @@ public sealed class ShortFormTests
     [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1 nn2", "names the unknown node \"nn2\"; did you mean n2?")]
     [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1 w", "the witness w runs no resources")]
     [InlineData("[CM_SERVICES]\nweb, nginx, nodes=", "nodes= of service:web is empty")]
-    [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1, n2", "with blanks between the names")]
-    [InlineData("[CM_SERVICES]\nweb, nginx\n[CM_GROUPS]\ng, service:web, nodes=n1, n2", "with blanks between")]
+    [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1, exclusive=yes", "as the last value")]
+    [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1,nn2", "3:22: error: service:web names the unknown node")]
+    [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50/33, nodes=n1", "\"33\" is not a netmask")]
+    [InlineData("[CM_IPADDRS]\nweb, 10.0.0.0/24, nodes=n1", "is the network itself")]
+    [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50/24, 24, eth0, nodes=n1", "remove the prefix length")]
+    [InlineData("[CM_SERVICES]\nweb, nginx\n[CM_GROUPS]\ng, nodes=n1, service:web", "as the last value")]
     [InlineData(
         "[CM_SERVICES]\nweb, nginx, nodes=n2\n[CM_GROUPS]\ng, service:web, nodes=n1",
         "from nodes= on line 3, and from group:g on line 5"
@@ -120,6 +124,29 @@ public sealed class ShortFormTests
         var error = Assert.Single(CmConfigReader.Read(File(rows)).Diagnostics, d => d.Severity == Severity.Error);
 
         Assert.Contains(expected, error.Render("cm.cfg"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.50, nodes=n1,n3, n2", "10.0.0.50, nodes=n1 n3 n2")]
+    [InlineData("10.0.0.50\n[CM_GROUPS]\ng, ip:web, nodes=n2,all", "10.0.0.50\n[CM_GROUPS]\ng, ip:web, nodes=n2 all")]
+    [InlineData("10.0.0.50/24, eth0, nodes=all", "10.0.0.50, 24, eth0, nodes=all")]
+    [InlineData("10.0.0.50/24, nodes=all", "10.0.0.50, auto/24, auto, nodes=all")]
+    [InlineData("2001:db8::5/64, eth0, /opt/own, nodes=all", "2001:db8::5, 64, eth0, /opt/own, nodes=all")]
+    public void Read_OtherSpelling_MeansTheSameAndWaitsForTheUpgrade(string typed, string plain)
+    {
+        var (one, other) = (File($"[CM_IPADDRS]\nweb, {typed}"), File($"[CM_IPADDRS]\nweb, {plain}"));
+
+        Assert.Equal(CanonicalText.Render(Sample.Good(other)), CanonicalText.Render(Sample.Good(one)));
+        Assert.Single(CmConfigReader.Missing(one, FeatureLevel.Fourth));
+        Assert.Empty(CmConfigReader.Missing(other, FeatureLevel.Fourth));
+    }
+
+    [Fact]
+    public void Read_StartCommandThatSetsAVariable_KeepsItsMeaning()
+    {
+        var text = File("[CM_APPLICATIONS]\napp, root:root, nodes=all start, stop");
+
+        Assert.Equal("stop", Assert.IsType<ApplicationDefinition>(Sample.Good(text).Resources.Single()).StopProgram);
     }
 
     [Theory]
@@ -166,6 +193,7 @@ public sealed class ShortFormTests
 
     [Theory]
     [InlineData("10.0.0.50", "eth1 10.0.0.50/25")]
+    [InlineData("10.0.0.50/32", "eth1 10.0.0.50/32")]
     [InlineData("10.0.0.200", "eth0 10.0.0.200/16")]
     [InlineData("2001:db8::50", "eth2 2001:db8::50/64")]
     [InlineData("192.0.2.50", null)]

@@ -7,7 +7,7 @@ public static class ShortRow
     public const string Remark =
         $"resource_script may be left out if it is the usual one in {Scripts}: ipv4addr.sh, ipv6addr.sh, service.sh, "
         + "crontab.sh, or nfs.sh for SERVER:/DIRECTORY. An address may also leave out netmask and interface. Each "
-        + "node then takes them from its own address in that network.";
+        + "node then takes them from its own address in that network. 10.0.0.50/24 stands for address and netmask.";
 
     private const string Scripts = "/etc/drcm/resources";
 

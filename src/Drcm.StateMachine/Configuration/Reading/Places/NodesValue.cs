@@ -1,6 +1,6 @@
 namespace Drcm.StateMachine.Configuration.Reading.Places;
 
-/// <summary><c>nodes=n1 n2</c>, the last value in the row of a resource or a group.</summary>
+/// <summary><c>nodes=n1 n2</c> or <c>nodes=n1,n2</c>, the end of the row of a resource or a group.</summary>
 /// <param name="Words">Names of nodes, or <see cref="All"/>; the home node first.</param>
 public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words)
 {
@@ -15,22 +15,32 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
         + "n1, the first backup node is n3, and the second is n2. nodes=all means every node except witnesses, in the "
         + "order of the file, including nodes that join later. To choose another home node, write nodes=n2 all.";
 
-    internal const string Misplaced = $"write {Key}= as the last value, with blanks between the names: {Key}=n1 n2";
+    internal const string Misplaced = $"write {Key}= as the last value of the row: {Key}=n1 n2";
+
+    /// <summary>True if a comma stands between two names.</summary>
+    internal bool HasCommas { get; private init; }
 
     /// <summary>The value at the end of a row; null if the row has none.</summary>
     internal static NodesValue? Of(CmLine row)
     {
-        if (row.Values() is not [_, .., var last] || !IsOne(row, last))
+        var values = row.Values();
+        var first = values.Length - 1;
+        while (first > 0 && values[first].Text.AsSpan().IndexOfAny('=', ':', '/') < 0)
+            first--;
+        if (first < 1 || !IsOne(row, values[first]))
             return null;
         var words = ImmutableArray.CreateBuilder<CmToken>();
-        var start = last.Text.IndexOf('=', StringComparison.Ordinal) + 1;
-        foreach (var word in last.Text[start..].Split(' ', '\t'))
+        foreach (var value in values[first..])
         {
-            if (word.Length > 0)
-                words.Add(new CmToken(word, last.At with { Column = last.At.Column + start }));
-            start += word.Length + 1;
+            var start = value.Text.IndexOf('=', StringComparison.Ordinal) + 1;
+            foreach (var word in value.Text[start..].Split(' ', '\t'))
+            {
+                if (word.Length > 0)
+                    words.Add(new CmToken(word, value.At with { Column = value.At.Column + start }));
+                start += word.Length + 1;
+            }
         }
-        return new NodesValue(last.At, words.ToImmutable());
+        return new NodesValue(values[first].At, words.ToImmutable()) { HasCommas = first < values.Length - 1 };
     }
 
     /// <summary>True if any value of the row begins with <c>nodes=</c>.</summary>

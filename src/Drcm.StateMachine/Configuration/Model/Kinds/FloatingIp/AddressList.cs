@@ -28,7 +28,7 @@ internal static class AddressList
             if (text.Length == 0)
                 return ("an address is missing beside a |", "write it, or remove the |");
             if (!Addresses.TryNormalize(text, out var address))
-                return ($"{Diagnostic.Shown(text)} is not an IP address", "write a literal IPv4 or IPv6 address");
+                return AddressPrefix.NoAddress(text);
             if (seen.Contains(address))
                 return ($"the row has {address} twice", "write one address for each network");
             if (Addresses.IsLinkLocal(address))

@@ -28,15 +28,10 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             CanBeSeen = true,
             Fault = v =>
                 AddressList.Is(v[1]) ? AddressList.Fault(v[1], v[2], v[3], v[4])
-                : !Addresses.TryNormalize(v[1], out _)
-                    ? ($"{Diagnostic.Shown(v[1])} is not an IP address", "write a literal IPv4 or IPv6 address")
+                : !Addresses.TryNormalize(v[1], out _) ? AddressPrefix.NoAddress(v[1])
                 : v[2] == Auto ? FaultOfAuto(v[1], v[3], v[4])
-                : !Addresses.IsNetmask(v[2], v[1])
-                    ? (
-                        $"{Diagnostic.Shown(v[2])} is not a netmask for {v[1]}",
-                        "write a prefix length, such as 24, or a mask, such as 255.255.255.0"
-                    )
-                : UnusableAddress.Fault(v[1], v[2]),
+                : AddressPrefix.In(v[2]) is { } bits ? FaultOfAuto(v[1], v[3], v[4]) ?? FaultOfNetmask(v[1], bits)
+                : FaultOfNetmask(v[1], v[2]),
             Read = (id, v) =>
                 new IpAddressDefinition
                 {
@@ -79,9 +74,12 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>Interface, alias (<c>eth0:1</c>) or list <c>'a|b'</c>, as written.</summary>
     public required string Interface { get; init; }
 
-    /// <summary>The row has no netmask and no interface. The address starts in the <see cref="HostNetwork"/> of its
+    /// <summary>The row has no interface. The address starts in the <see cref="HostNetwork"/> of its
     /// owner. The host records that interface, so a release never depends on the host's own addresses.</summary>
-    public bool IsAuto => Netmask == Auto;
+    public bool IsAuto => Netmask == Auto || Prefix is not null;
+
+    /// <summary>The prefix length that a row without an interface names; null if it takes that of the host.</summary>
+    internal string? Prefix => AddressPrefix.In(Netmask);
 
     /// <summary><see cref="Interface"/> without quotes.</summary>
     public string BareInterface => Interface.Trim().Trim('\'', '"').Trim();
@@ -127,7 +125,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
         foreach (var (one, address) in choices.Zip(floating))
         {
             if (HostNetwork.For(address, own) is { Interface: var device, PrefixLength: var bits })
-                fitting.Add((one with { Netmask = $"{bits}", Interface = device }, bits));
+                fitting.Add((one with { Netmask = Prefix ?? $"{bits}", Interface = device }, bits));
         }
         return fitting.OrderByDescending(fit => fit.Bits).Select(fit => fit.Row);
     }
@@ -204,6 +202,7 @@ public sealed record IpAddressDefinition : ScriptedDefinition
         || (
             ip.IsAuto
                 ? Devices.Contains(HostNetwork.Loopback)
+                    || (ip.Prefix is { } bits && !Addresses.IsSameNetmask(Prefix ?? Netmask, bits))
                 : !(Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip))
         );
 
@@ -264,6 +263,14 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             );
         }
     }
+
+    private static (string What, string Remedy)? FaultOfNetmask(string address, string netmask) =>
+        Addresses.IsNetmask(netmask, address)
+            ? UnusableAddress.Fault(address, netmask)
+            : (
+                $"{Diagnostic.Shown(netmask)} is not a netmask for {address}",
+                "write a prefix length, such as 24, or a mask, such as 255.255.255.0"
+            );
 
     private static (string What, string Remedy)? FaultOfAuto(string address, string device, string script) =>
         device != Auto || script != ShortRow.ScriptOf(address)
