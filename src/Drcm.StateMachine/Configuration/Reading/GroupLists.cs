@@ -56,6 +56,9 @@ internal sealed class GroupLists
     /// <summary>The line that gives the group its home node.</summary>
     public int LineOf(GroupDefinition group) => _homes[group.Nickname].At.Line;
 
+    /// <inheritdoc cref="GroupRows.LineNaming"/>
+    public int? LineNaming(ResourceId id) => _groups.LineNaming(id);
+
     public IEnumerable<ResourceId> At(NodeId home) =>
         Housed.Where(g => _homes[g.Nickname].Node == home).SelectMany(g => g.Members);
 

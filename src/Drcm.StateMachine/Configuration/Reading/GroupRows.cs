@@ -13,6 +13,7 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
     );
     private readonly SortedDictionary<ResourceId, GroupDefinition> _groupOf = [];
     private readonly SortedDictionary<string, SourcePosition> _refused = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _mentions = new(StringComparer.Ordinal);
 
     /// <summary>Of the groups that say where they run, by their names.</summary>
     public Dictionary<string, NodesValue> Nodes { get; } = new(StringComparer.Ordinal);
@@ -24,11 +25,16 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
 
     public GroupDefinition? Find(string nickname) => _rows.GetValueOrDefault(nickname).Group;
 
+    /// <summary>The line of the first row that names the resource, even of a refused one; null: none does.</summary>
+    public int? LineNaming(ResourceId id) => _mentions.TryGetValue(id.ToString(), out var line) ? line : null;
+
     public void Add(CmLine line)
     {
         var nodes = NodesValue.Of(line);
         line = nodes?.Before(line) ?? line;
         var values = line.Values();
+        foreach (var value in values.Skip(1))
+            _mentions.TryAdd(ResourceRows.NameIn(value.Text), line.At.Line);
         if (NodesValue.IsIn(line))
         {
             bag.Error(line.At, $"values follow {NodesValue.Key}=, so the group is left out", NodesValue.Misplaced);

@@ -256,7 +256,10 @@ internal sealed class NodeReader(
             bag.Warn(
                 row.At,
                 $"{row.Id} is at home on no node and will never run",
-                $"end its row with nodes=all, list it in {KindLayout.Of(row.Id.Kind).HomeKey} of a node, or remove it"
+                groups.LineNaming(row.Id) is { } line
+                    ? $"it gets its nodes from the group on line {line}, so correct that first"
+                    : $"end its row with nodes=all, list it in {KindLayout.Of(row.Id.Kind).HomeKey} of a node, "
+                        + "or remove it"
             );
         }
     }

@@ -31,9 +31,13 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// <summary>An unknown key or section. Its values are missing, which may cause other findings.</summary>
     public bool IsUnknownName { get; init; }
 
-    /// <summary>Unknown names first, then by line and column.</summary>
+    /// <summary>Causes before their effects: unknown names, then errors, then warnings, each by position.</summary>
     public static IEnumerable<Diagnostic> InOrder(IEnumerable<Diagnostic> findings) =>
-        findings.OrderBy(d => !d.IsUnknownName).ThenBy(d => d.Line).ThenBy(d => d.Column);
+        findings
+            .OrderBy(d => !d.IsUnknownName)
+            .ThenByDescending(d => d.Severity)
+            .ThenBy(d => d.Line)
+            .ThenBy(d => d.Column);
 
     public static Diagnostic Error(SourcePosition at, string what, string remedy) =>
         new(Severity.Error, at.Line, at.Column, what, remedy);

@@ -142,6 +142,17 @@ public sealed class ShortFormTests
     }
 
     [Fact]
+    public void Read_MemberWithoutItsComma_TheErrorComesBeforeItsEffects()
+    {
+        const string rows = "[CM_IPADDRS]\nweb, 10.0.0.50\n[CM_SERVICES]\nweb nginx\n";
+
+        var found = CmConfigReader.Read(File($"{rows}[CM_GROUPS]\nweb, ip:web, service:web, nodes=all")).Diagnostics;
+
+        Assert.Equal([5, 7, 3], found.Select(d => d.Line));
+        Assert.Equal("it gets its nodes from the group on line 7, so correct that first", found[^1].Remedy);
+    }
+
+    [Fact]
     public void Read_StartCommandThatSetsAVariable_KeepsItsMeaning()
     {
         var text = File("[CM_APPLICATIONS]\napp, root:root, nodes=all start, stop");
