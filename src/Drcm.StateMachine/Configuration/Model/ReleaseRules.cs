@@ -1,9 +1,15 @@
+using System.Runtime.CompilerServices;
+
 namespace Drcm.StateMachine.Configuration.Model;
 
 /// <summary>R, the release budget of an exclusive slot (O19). It is counted from the end of the owner's lease. When it
 /// is over, the resource is stopped or its host is reset.</summary>
 public static class ReleaseRules
 {
+    /// <summary>The resources that each node is listed for. Callers of <see cref="MayRun"/> ask for all of
+    /// them.</summary>
+    private static readonly ConditionalWeakTable<NodeDefinition, HashSet<ResourceId>> Listed = [];
+
     /// <summary>Time to end the processes of a resource, one after the other: a start that was cut short, the stop
     /// script, and what is left of the start. Each has 2 s to end when asked, and 2 s to be killed.</summary>
     public static TimeSpan KillTime { get; } = TimeSpan.FromSeconds(12);
@@ -50,7 +56,8 @@ public static class ReleaseRules
 
     /// <summary>True if the node is active and listed for the resource.</summary>
     public static bool MayRun(NodeDefinition node, ResourceId resource) =>
-        node.IsActive && (node.HomeResources.Contains(resource) || node.Backups.Any(b => b.Resource == resource));
+        node.IsActive
+        && Listed.GetValue(node, n => [.. n.HomeResources, .. n.Backups.Select(b => b.Resource)]).Contains(resource);
 
     /// <summary>How long after <c>node.down</c> a slot may not be assigned: R - S, extended so that it has passed even
     /// on the slowest clock when the fastest clock measures it.</summary>

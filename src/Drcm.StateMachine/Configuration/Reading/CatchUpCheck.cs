@@ -15,7 +15,7 @@ internal static class CatchUpCheck
             return;
         foreach (var crontab in resources.OfType<CrontabDefinition>().Where(c => c.CatchUp == CatchUp.Once))
         {
-            if (rows.Rows.FirstOrDefault(r => r.Id == crontab.Id) is not { } row)
+            if (rows.Find(crontab.Id) is not { } row)
                 continue;
             bag.Error(
                 row.At,

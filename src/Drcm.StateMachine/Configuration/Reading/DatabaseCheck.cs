@@ -11,7 +11,7 @@ internal static class DatabaseCheck
         foreach (var slot in Topology.Of(definition).Databases)
         {
             var (id, database) = (slot.Id.Resource, (DatabaseDefinition)slot.Resource);
-            if (rows.Rows.FirstOrDefault(r => r.Id == id) is not { } row)
+            if (rows.Find(id) is not { } row)
                 continue;
             var nodes = DatabasePromise.NodesOf(definition, slot);
             if (!database.RemoteNodes.IsEmpty && RemoteFault(definition, slot, nodes) is var (what, remedy))

@@ -1,5 +1,3 @@
-using Drcm.StateMachine.Configuration.Model.Uses;
-
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary>Reports two rows for one disk that may be mounted on different nodes at the same time, which destroys its
@@ -13,15 +11,15 @@ internal static class DiskCheck
             .Where(f => f.IsExclusive && SharedDisks.IsOne(f));
         foreach (var disk in filesystems.GroupBy(f => f.Disk, StringComparer.Ordinal).Where(d => d.Skip(1).Any()))
         {
-            var uses = FilesystemUses.Of(definition);
+            var topology = Topology.Of(definition);
             var first = disk.First();
             foreach (
                 var other in disk.Where(f =>
-                    f.Identity != first.Identity && !AreTogether(definition, uses, first.Id, f.Id)
+                    f.Identity != first.Identity && !AreTogether(topology, first.Id, f.Id)
                 )
             )
             {
-                if (rows.Rows.FirstOrDefault(r => r.Id == other.Id) is not { } row)
+                if (rows.Find(other.Id) is not { } row)
                     continue;
                 bag.Warn(
                     row.At,
@@ -33,13 +31,8 @@ internal static class DiskCheck
         }
     }
 
-    private static bool AreTogether(
-        ClusterDefinition definition,
-        ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses,
-        ResourceId one,
-        ResourceId other
-    ) =>
-        definition.Groups.Any(g => g.Members.Contains(one) && g.Members.Contains(other))
-        || uses.GetValueOrDefault(one, []).Contains(other)
-        || uses.GetValueOrDefault(other, []).Contains(one);
+    private static bool AreTogether(Topology topology, ResourceId one, ResourceId other) =>
+        topology.Groups.GetValueOrDefault(one)?.Members.Contains(other) == true
+        || topology.Uses.GetValueOrDefault(one, []).Contains(other)
+        || topology.Uses.GetValueOrDefault(other, []).Contains(one);
 }

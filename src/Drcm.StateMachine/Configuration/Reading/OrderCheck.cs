@@ -8,8 +8,9 @@ internal sealed class OrderCheck(OptionRows options, GroupRows groups, Diagnosti
 {
     public ClusterDefinition Check(ClusterDefinition definition)
     {
+        var members = definition.Resources.ToLookup(r => groups.Of(r.Id));
         foreach (var (group, at) in groups.Rows)
-            CheckPaths(definition, group, at);
+            CheckPaths([.. members[group]], group, at);
         var order = StartOrder.Of(definition);
         foreach (var resource in definition.Resources)
         {
@@ -38,13 +39,10 @@ internal sealed class OrderCheck(OptionRows options, GroupRows groups, Diagnosti
     }
 
     /// <summary>Reports a member that needs a directory of a file system that starts later in its group.</summary>
-    private void CheckPaths(ClusterDefinition definition, GroupDefinition group, SourcePosition at)
+    private void CheckPaths(ResourceDefinition[] members, GroupDefinition group, SourcePosition at)
     {
-        var mounts = definition
-            .Resources.OfType<FilesystemDefinition>()
-            .Where(f => group.Members.Contains(f.Id))
-            .ToArray();
-        foreach (var member in definition.Resources.Where(r => group.Members.Contains(r.Id)))
+        var mounts = members.OfType<FilesystemDefinition>().ToArray();
+        foreach (var member in members)
         {
             if (
                 mounts.FirstOrDefault(f =>

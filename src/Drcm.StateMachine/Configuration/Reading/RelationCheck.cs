@@ -66,9 +66,10 @@ internal sealed class RelationCheck(OptionRows options, DiagnosticBag bag)
             var isTogether =
                 StartOrder.IsAfter(topology.After, id, other)
                 || StartOrder.IsAfter(topology.After, other, id)
-                || topology.InOrder.Any(s =>
-                    s.Id.Resource == id && !s.Unit.IsSingle && s.Unit.Members.Any(m => m.Id.Resource == other)
-                );
+                || topology
+                    .SlotsOf(id)
+                    .Select(slot => topology.Slots[slot].Unit)
+                    .Any(unit => !unit.IsSingle && unit.Members.Any(m => m.Id.Resource == other));
             if (!isTogether)
                 return true;
             var line = options.LineOf(id, UseReader.With);

@@ -19,7 +19,7 @@ internal static class ReleaseCheck
                 .ToArray();
             if (missing.Length == 0)
                 continue;
-            if (rows.Rows.FirstOrDefault(r => r.Id == resource.Id) is not { } row)
+            if (rows.Find(resource.Id) is not { } row)
                 continue;
             bag.Warn(
                 row.At,

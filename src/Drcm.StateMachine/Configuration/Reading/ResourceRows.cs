@@ -20,11 +20,11 @@ internal sealed record ResourceRow(ResourceId Id, ImmutableArray<CmToken> Values
 internal sealed class ResourceRows(DiagnosticBag bag)
 {
     private readonly List<ResourceRow> _rows = [];
-    private readonly SortedDictionary<ResourceId, SourcePosition> _known = [];
+    private readonly SortedDictionary<ResourceId, ResourceRow> _known = [];
     private Dictionary<string, string>? _spellings;
     private readonly SortedDictionary<ResourceId, SourcePosition> _refused = [];
 
-    public IEnumerable<ResourceRow> Rows => _rows.OrderBy(r => r.Id.Kind);
+    public IEnumerable<ResourceRow> Rows => _rows.Where(r => IsKnown(r.Id)).OrderBy(r => r.Id.Kind);
 
     /// <summary>True if a row has <c>nodes=</c>, or leaves out its script.</summary>
     public bool AreShort { get; private set; }
@@ -76,19 +76,21 @@ internal sealed class ResourceRows(DiagnosticBag bag)
                 _refused.TryAdd(id, values[0].At);
             return;
         }
-        _known.Add(id, values[0].At);
         _rows.Add(new ResourceRow(id, values) { Nodes = nodes });
+        _known.Add(id, _rows[^1]);
     }
 
     /// <summary>Removes a row that a later check has refused.</summary>
     public void Refuse(ResourceRow row)
     {
-        _rows.Remove(row);
         _known.Remove(row.Id);
         _refused.TryAdd(row.Id, row.At);
     }
 
     public bool IsKnown(ResourceId id) => _known.ContainsKey(id);
+
+    /// <summary>The accepted row of a resource; null if there is none.</summary>
+    public ResourceRow? Find(ResourceId id) => _known.GetValueOrDefault(id);
 
     /// <summary>Reports a nickname that has no accepted row.</summary>
     public void ReportUnlisted(ResourceId id, CmToken at, string by)
@@ -176,7 +178,7 @@ internal sealed class ResourceRows(DiagnosticBag bag)
             return fault;
         if (_known.TryGetValue(id, out var first))
             return (
-                $"{id} is listed twice (line {first.Line})",
+                $"{id} is listed twice (line {first.At.Line})",
                 "give one of them another nickname; the first one counts"
             );
         return _rows.Count >= CmLimits.ResourcesMax

@@ -76,7 +76,7 @@ internal sealed class UseReader(
                 || used.FirstOrDefault(exclusive.Contains) is not { Nickname: not null } filesystem
             )
                 continue;
-            if (rows.Rows.FirstOrDefault(r => r.Id == user) is not { } row)
+            if (rows.Find(user) is not { } row)
                 continue;
             bag.Warn(
                 row.At,

@@ -24,7 +24,7 @@ internal sealed class UsedHomes(OptionRows options, ResourceRows rows, Diagnosti
 
     private void Report(ResourceId user, ImmutableArray<ResourceId> used, NodeId[] together)
     {
-        if (rows.Rows.FirstOrDefault(r => r.Id == user) is not { } row)
+        if (rows.Find(user) is not { } row)
             return;
         var at = options.Of(user) is { } own && own.Has(UseReader.With) ? own.PositionOf(UseReader.With) : row.At;
         const string otherwise = "write needs in place of with if they may run on different nodes";
