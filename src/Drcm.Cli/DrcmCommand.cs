@@ -49,7 +49,7 @@ internal static class DrcmCommand
             args = [LogCommand.AuditName, $"--width={Screen.Width}", .. words];
         if (args is [LogCommand.Name or LogCommand.AuditName or LogCommand.CronExecName, ..])
             return LogCommand.Become(args);
-        var parsed = Create().Parse(args);
+        var parsed = Create().Parse(ForeignWords.Translated(args));
         if (parsed.Errors.Count == 0)
             return await InvokeAsync(parsed);
         Screen.Complain($"drcm: {UsageText.Of(parsed)}");

@@ -46,6 +46,8 @@ internal static class UsageText
         }
         if (InvitationToken.Read(word) is not null)
             return ("a word too many stands before the token", "");
+        if (path == "drcm status")
+            return ($"unexpected argument '{word}'", $"for one resource or node, use drcm why {word}");
         if (command.Subcommands.Count == 0)
             return ($"unexpected argument '{word}'", $"put a value with blanks in quotes, and see {path} --help");
         if (ForeignWords.Remedy(ParentOf(command) is null ? path : command.Name, word) is { } remedy)

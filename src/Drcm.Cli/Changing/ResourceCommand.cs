@@ -224,10 +224,15 @@ internal static class ResourceCommand
                 );
         }
         var slots = all.Where(slot => slot.Nickname == name || $"{slot.Kind}:{slot.Nickname}" == name).ToList();
+        if (slots.Count == 0 && !all.Any(slot => slot.Group == $"group:{name}"))
+        {
+            var services = all.Where(slot => slot.Kind == ResourceKind.Service.Word());
+            slots.AddRange(services.Where(slot => ServiceDefinition.IsSameUnit(slot.Description, name)));
+        }
         return slots switch
         {
             [var one] => one.Slot,
-            [var one, ..] when mayBeOnSeveral && slots.All(slot => slot.Kind == one.Kind) =>
+            [var one, ..] when mayBeOnSeveral && slots.All(slot => slot.Resource == one.Resource) =>
                 $"{one.Kind}:{one.Nickname}",
             _ when !mayHaveLeft
                     && all.FirstOrDefault(slot => slot.Group == $"group:{name}") is { } member

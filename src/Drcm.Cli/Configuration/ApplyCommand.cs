@@ -85,7 +85,7 @@ internal static class ApplyCommand
         {
             if (plan is { Refused.IsEmpty: false })
                 return OperatorAction.Foretell(plan, isJson: false);
-            await ConfirmChangeAsync(choices, files);
+            await ConfirmChangeAsync(choices, files, losesNothing: leftBehind.IsEmpty && others.IsEmpty);
             await basis.RequireAsync(client, cancellationToken);
         }
         AskAboutOutages(plan, preview, onlyTells);
@@ -124,11 +124,11 @@ internal static class ApplyCommand
     private static int ShowDryRun(ForecastAnswer forecast, ImmutableArray<string> warnings, bool asJson) =>
         OperatorAction.Foretell(forecast with { Notes = [.. forecast.Notes, .. warnings] }, asJson);
 
-    private static async Task ConfirmChangeAsync(ApplyOptions.Choices choices, FileCopies files)
+    private static async Task ConfirmChangeAsync(ApplyOptions.Choices choices, FileCopies files, bool losesNothing)
     {
         foreach (var line in files.Written(isPlan: true))
             await Console.Error.WriteLineAsync(line);
-        Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes");
+        Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes", losesNothing);
     }
 
     /// <summary>Asks for confirmation if something stops and does not start again.</summary>
@@ -141,7 +141,8 @@ internal static class ApplyCommand
                 "With this file, not everything that stops starts again.",
                 "yes",
                 "that it is to stay down",
-                ""
+                "",
+                losesNothing: true
             );
     }
 
@@ -289,15 +290,15 @@ internal static class ApplyCommand
     {
         if (leftBehind.IsEmpty)
             return;
-        Ask(string.Join('\n', leftBehind), "that the file is to be applied all the same", isSure);
+        Ask(string.Join('\n', leftBehind), "that the file is to be applied all the same", isSure, losesNothing: false);
     }
 
-    private static void Ask(string warning, string agreed, bool isSure)
+    private static void Ask(string warning, string agreed, bool isSure, bool losesNothing = true)
     {
         if (isSure || Console.IsInputRedirected)
             Console.Error.WriteLine(warning);
         else
-            Confirmation.Ask("config apply", warning, "yes", agreed, "");
+            Confirmation.Ask("config apply", warning, "yes", agreed, "", losesNothing);
     }
 
     private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)

@@ -107,6 +107,7 @@ public sealed class ApplyTests : IDisposable
     [Theory]
     [InlineData("no", false)]
     [InlineData("yes", true)]
+    [InlineData("Y", true)]
     public async Task Apply_GroupWillRunNowhereOnATerminal_Asks(string answer, bool isApplied)
     {
         Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");

@@ -85,7 +85,7 @@ public sealed class ConfigEditTests : IDisposable
 
     [Theory]
     [InlineData("no", 1)]
-    [InlineData("yes", 0)]
+    [InlineData("y", 0)]
     public async Task Edit_OnATerminal_OffersTheEditorAgainAndAsks(string answer, int exit)
     {
         Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");

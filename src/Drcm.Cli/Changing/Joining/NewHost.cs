@@ -117,8 +117,9 @@ internal sealed partial class NewHost(string config, bool isSure)
         var list = $"This replaces on this host:\n{string.Join('\n', all.Select(line => $"  {line}"))}";
         if (isSure || Console.IsInputRedirected)
             Console.Error.WriteLine(list);
+        var losesNothing = all.Length == own.Count(line => line is not null);
         if (!isSure)
-            Confirmation.Ask(command, list, "yes", "that", "nothing was changed; to agree, add --yes");
+            Confirmation.Ask(command, list, "yes", "that", "nothing was changed; to agree, add --yes", losesNothing);
     }
 
     /// <summary>Writes everything, and starts the daemon.</summary>

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Import;
 
-/// <summary>What to type instead of a command of pcs, crm or patronictl. docs/commands.md has the long table.</summary>
+/// <summary>What to type instead of a command of pcs, crm, patronictl or kubectl. docs/commands.md has the long
+/// table.</summary>
 internal static class ForeignWords
 {
     private const string Edit = "use drcm config edit";
@@ -8,8 +9,14 @@ internal static class ForeignWords
     /// <summary>The first row that matches counts. A row without a family holds for all families.</summary>
     internal static ImmutableArray<(string Family, string Words, string Remedy)> Table { get; } =
     [
-        ("", "unstandby online", "use drcm node activate NODE"),
+        ("", "unstandby online uncordon", "use drcm node activate NODE"),
         ("", "cleanup refresh", "use drcm resource clear RESOURCE"),
+        ("", "drain cordon", "use drcm node standby NODE, which also moves its resources away"),
+        ("node", "add", "use drcm node invite, which prints the command for the new host"),
+        ("node", "delete", "use drcm node remove NODE"),
+        ("cluster", "destroy", "use drcm cluster stop, then disable the service on each host"),
+        ("drcm", "get", "use drcm status"),
+        ("drcm", "describe", "use drcm why NAME"),
         ("node", "disable", "use drcm node standby NODE"),
         ("node", "enable", "use drcm node activate NODE"),
         ("cluster", "enable disable", "that is a job of systemctl, for the unit drcm"),
@@ -42,6 +49,15 @@ internal static class ForeignWords
         ("", "property", $"for maintenance-mode, use drcm maintenance on or off; otherwise {Edit}"),
         ("", "edit-config constraint configure", Edit),
     ];
+
+    /// <summary>The command line with drcm's word in place of one of kubectl that means the same.</summary>
+    public static string[] Translated(string[] args) =>
+        args switch
+        {
+            ["node", "drain", .. var rest] => ["node", "standby", .. rest],
+            ["node", "uncordon", .. var rest] => ["node", "activate", .. rest],
+            _ => args,
+        };
 
     /// <param name="path">All words of a command: <c>drcm cluster stop</c>.</param>
     /// <returns>Null: the option is not known from elsewhere either.</returns>

@@ -10,8 +10,16 @@ internal static class Confirmation
     /// <param name="word">Word that the operator has to type.</param>
     /// <param name="what">What the operator confirms with the word.</param>
     /// <param name="remedy">What to do if there is no terminal.</param>
+    /// <param name="losesNothing">No data are at stake, so <c>y</c> is enough.</param>
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
-    public static void Ask(string command, string danger, string word, string what, string remedy)
+    public static void Ask(
+        string command,
+        string danger,
+        string word,
+        string what,
+        string remedy,
+        bool losesNothing = false
+    )
     {
         if (Console.IsInputRedirected)
             throw new ControlException(
@@ -22,7 +30,15 @@ internal static class Confirmation
         if (danger.Length > 0)
             Console.Error.WriteLine(danger);
         Console.Error.Write($"Type {word} to confirm {what}: ");
-        if (Answer() != word)
+        var answer = Answer();
+        if (losesNothing && answer?.ToLowerInvariant() is "y" or "yes")
+            return;
+        if (answer != word && answer is "y" or "Y")
+        {
+            Console.Error.Write($"{answer} is not enough here. Type {word}, or press Enter to cancel: ");
+            answer = Answer();
+        }
+        if (answer != word)
             throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
     }
 

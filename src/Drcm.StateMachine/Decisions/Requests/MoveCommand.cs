@@ -132,9 +132,11 @@ internal static class MoveCommand
         if (candidate < 0)
         {
             var listed = topology.Candidates.Select(board.Id);
+            var isWitness = state.Definition!.Nodes.Any(n => n.Id == target && n.IsWitness);
+            var relation = isWitness ? "is a witness, and cannot run" : "is not listed for";
             return new(
                 RefusalCode.CannotRun,
-                $"{target} is not listed for {slot.Id}; it may run on {Words.List([.. listed])}"
+                $"{target} {relation} {slot.Id}; it may run on {Words.List([.. listed])}"
             );
         }
         if (slot.IsOccupied)

@@ -15,7 +15,7 @@ public static class Why
     private const int ChainMax = 8;
 
     /// <param name="name">A node, its hostname, <c>kind:nickname@home</c>, <c>kind:nickname</c>, a nickname, a floating
-    /// address, or a group for all members.</param>
+    /// address, the unit of a service, or a group for all members.</param>
     /// <param name="events">Events up to this state, in the order of the log, as far as they are available.</param>
     /// <param name="whyNot">Empty, or why there is no answer, with what may have been meant.</param>
     public static ImmutableArray<Explanation> Of(
@@ -55,6 +55,8 @@ public static class Why
         )
             slots = [.. state.Slots.Values.Where(s => group.Members.Contains(s.Id.Resource)).Take(AnswersMax)];
         if (slots.Length == 0 && node is null)
+            slots = [.. OfUnit(state, name).Take(AnswersMax)];
+        if (slots.Length == 0 && node is null)
         {
             whyNot = $"there is no resource and no node {name}; {Nearest.Remedy(name, Names(state), namesMax: 20)}";
             return [];
@@ -69,6 +71,12 @@ public static class Why
                     [WhyNode.Of(state, facts, node, Chain(past, e => e.Node == node.Id.Value && e.Slot is null))],
         ];
     }
+
+    private static IEnumerable<SlotState> OfUnit(ClusterState state, string name) =>
+        state
+            .Definition!.Resources.OfType<ServiceDefinition>()
+            .Where(service => ServiceDefinition.IsSameUnit(service.ServiceName, name))
+            .SelectMany(service => state.SlotsOf(service.Id));
 
     private static bool IsMeant(SlotId slot, string name) =>
         slot.ToString() == name || slot.Resource.ToString() == name || slot.Resource.Nickname == name;

@@ -37,6 +37,8 @@ public sealed class UsageTextTests
         "there is no option --candidate; "
             + "use drcm postgres switchover NICKNAME NODE, with the node that is to get the primary"
     )]
+    [InlineData("get nodes", "there is no command drcm get; use drcm status")]
+    [InlineData("status web", "unexpected argument 'web'; for one resource or node, use drcm why web")]
     [InlineData("frobnicate", "there is no command drcm frobnicate; see drcm --help")]
     [InlineData("status --wach", "there is no option --wach; did you mean --watch?")]
     [InlineData("--json status", "--json stands before the command; write drcm status --json")]
@@ -52,6 +54,16 @@ public sealed class UsageTextTests
     [InlineData("alerts silence", "NAME is missing; see drcm alerts silence --help")]
     public void Of_MistypedLine_NamesTheMistakeAndTheRemedy(string line, string text) =>
         Assert.Equal(text, UsageText.Of(DrcmCommand.Create().Parse(line)));
+
+    [Theory]
+    [InlineData("drain", "standby")]
+    [InlineData("uncordon", "activate")]
+    public void Translated_WordOfKubectl_IsTheCommandOfDrcm(string word, string command)
+    {
+        var parsed = DrcmCommand.Create().Parse(ForeignWords.Translated(["node", word, "n1"]));
+
+        Assert.Equal((command, 0), (parsed.CommandResult.Command.Name, parsed.Errors.Count));
+    }
 
     [Fact]
     public void ForeignWords_EachRemedy_NamesCommandsThatExist()

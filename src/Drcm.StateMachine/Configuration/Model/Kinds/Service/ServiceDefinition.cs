@@ -44,6 +44,9 @@ public sealed record ServiceDefinition : ScriptedDefinition
     /// <summary>The systemd unit as people write it; null if an OCF agent runs the service.</summary>
     public string? Unit => Agent is null ? HostUnit.Bare(ServiceName) : null;
 
+    /// <summary>True if two names mean one unit, as <c>nginx</c> and <c>nginx.service</c> do.</summary>
+    public static bool IsSameUnit(string one, string other) => HostUnit.Bare(one) == HostUnit.Bare(other);
+
     internal override string IdentityAt(int level) => level < FeatureLevel.Third ? $"service:{ServiceName}" : Identity;
 
     public override string Summary => ServiceName;
