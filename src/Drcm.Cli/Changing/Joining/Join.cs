@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Drcm.Cli.Configuration;
+using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Protocol.Joining;
@@ -21,6 +22,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         await host.CheckAsync(cancellationToken);
+        ErrorOutput.Say("Asking the cluster for its configuration...");
         var answer = await inviting.AskAsync(GuestStep.Fetch, node, cancellationToken);
         var (offer, offeredAt) = (answer.Offer ?? throw Refused(answer), Stopwatch.GetTimestamp());
         var file = CmConfigReader.Read(offer.File);
@@ -58,6 +60,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         Console.Out.WriteLine($"{offer.Node} has joined the cluster{(here.IsWitness ? " as a witness" : "")}.");
         if (here is { IsWitness: false, HomeResources: [], Backups: [] } && !file.Definition!.Resources.IsEmpty)
             Console.Out.WriteLine($"No resource may run on {offer.Node} yet; drcm config edit changes that.");
+        ErrorOutput.Say($"Waiting until {offer.Node} is up{(here.IsVoter ? " and votes" : "")}...");
         if (!await own.UntilSettledAsync(cancellationToken))
             throw new ControlException($"{offer.Node} does not vote yet", "see drcm status", ExitCodes.Unavailable);
         await own.PrintSurvivalAsync(cancellationToken);
@@ -90,8 +93,10 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         using var hangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         try
         {
+            ErrorOutput.Say("Starting drcm on this host...");
             var copies = host.Start(offer.Node, offer.File, offer.FileMode, offer.Key, offer.Files);
             await own.UntilRunsAsync(host.Service, cancellationToken);
+            ErrorOutput.Say($"Adding {offer.Node} to the cluster...");
             await AddAsync(own, cancellationToken);
             return new FileCopies([.. offer.LeftOut, .. copies]);
         }

@@ -93,6 +93,7 @@ public sealed class JoinStories
         var words = (await site.InviteAsync(2)).Split(' ');
         var three = await site.MustAsync(3, $"echo {words[4]} | drcm node join {words[3]} - --witness --name w");
 
+        Assert.Contains("Adding node2 to the cluster...", two, StringComparison.Ordinal);
         Assert.Contains("node2 has joined the cluster.", two, StringComparison.Ordinal);
         // These hosts have no router.
         Assert.Contains("It does not survive:\n  - the loss of node1 or node2", two, StringComparison.Ordinal);
