@@ -32,6 +32,9 @@ end_directory() {
     [ -z "$folder" ] || echo "INFO - the files that the push has replaced are in $folder on $push_to"
 }
 
+# Prints a pattern that matches only the path $1. The other node expands wildcards, also in a destination.
+pattern_of() { printf '%s\n' "$1" | LC_ALL=C sed 's/[[*?]/[&]/g'; }
+
 # Prints what a copy of the directory $1 in the opposite direction would do, with more options of rsync.
 try_backwards() {
     local word options=()
@@ -40,7 +43,7 @@ try_backwards() {
         case $word in --delete* | - | --update | --quiet) ;; *) options+=("$word") ;; esac
     done
     "${rsync_command[@]}" --dry-run "${options[@]}" "${@:2}" "${remote_options[@]}" \
-        -- "$BACKUP_USER@$push_to:${push_base:-}$1/" "$1/"
+        -- "$BACKUP_USER@$push_to:$(pattern_of "${push_base:-}$1")/" "$1/"
 }
 
 # 1 with the reason: the files that a push of $1 would set aside do not fit into aside_room.

@@ -131,7 +131,8 @@ push_directory() {
         ${push_keeps:+--backup --backup-dir="$push_keeps" --suffix=} \
         ${one_filesystem:+--remote-option=--one-file-system} \
         ${aside:+--backup --backup-dir="$aside"} "${remote_options[@]}" \
-        -- "$directory/" "$BACKUP_USER@$push_to:${push_base:-$directory}/" 2>&1 >&3) || status=$?; } 3>&1
+        -- "$directory/" "$BACKUP_USER@$push_to:$(pattern_of "${push_base:-$directory}")/" 2>&1 >&3) ||
+        status=$?; } 3>&1
     if [ -n "$aside" ] && has_not_kept "$errors"; then
         echo "$errors" >&2
         sync_error "files of $directory on $push_to could not be moved to ${aside%/*}, see above, so they stay"

@@ -53,7 +53,7 @@ internal sealed class Transfer(
         }
         if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
             return Failure(result);
-        if (await SetLeftoversAsideAsync() is { } failed)
+        if (await SetLeftoversAsideAsync(hasSkipped: result.ExitCode != 0) is { } failed)
             return failed;
         var warning = RsyncOutput.Warning(refusedExtras, to.Id);
         var detail = isDryRun ? $"would push {statistics.Text}" : statistics.Text;
@@ -71,10 +71,12 @@ internal sealed class Transfer(
             : null;
     }
 
+    /// <param name="hasSkipped">Files have vanished here during the push. Even a mirror has then neither replaced nor
+    /// deleted those on the other node.</param>
     /// <returns>Null: the files that only the other node has are set aside, or need not be.</returns>
-    private async Task<Ending?> SetLeftoversAsideAsync()
+    private async Task<Ending?> SetLeftoversAsideAsync(bool hasSkipped)
     {
-        if (row.Mode == ReplicationMode.Mirror || _target.Aside.Length == 0)
+        if ((row.Mode == ReplicationMode.Mirror && !hasSkipped) || _target.Aside.Length == 0)
             return null;
         var result = await RunRsyncAsync(RsyncWords.KeepingLeftovers(row, _target));
         return result.Succeeded ? null : Failure(result);

@@ -125,8 +125,13 @@ public static class RsyncWords
 
     private static string Remote(ReplicationDefinition row, RsyncTarget target) =>
         target.Address.Contains(':', StringComparison.Ordinal)
-            ? $"{row.User}@[{target.Address}]:{Local(row)}"
-            : $"{row.User}@{target.Address}:{Local(row)}";
+            ? $"{row.User}@[{target.Address}]:{PatternOf(row)}"
+            : $"{row.User}@{target.Address}:{PatternOf(row)}";
+
+    /// <summary>A pattern that matches only the directory. The other node expands wildcards, also in a destination.
+    /// </summary>
+    private static string PatternOf(ReplicationDefinition row) =>
+        string.Concat(Local(row).Select(c => c is '[' or '*' or '?' ? $"[{c}]" : $"{c}"));
 
     private static string Shell(ReplicationDefinition row) =>
         $"{Ssh} -p {Number(row.SshPort)}{(row.KeyFile.Length > 0 ? $" -o IdentitiesOnly=yes -i {row.KeyFile}" : "")}";
