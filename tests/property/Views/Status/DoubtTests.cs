@@ -50,6 +50,19 @@ public sealed class DoubtTests
         Assert.Empty(Health.Of(status).Findings.Single(f => f.Code == "node-silent").Incidents);
     }
 
+    [Fact]
+    public void Status_StoppedByHandAndTheOwnerFallsSilent_NeverRunsAgain()
+    {
+        var world = After(DatabaseCluster.Of(3, hasWitness: true), "maintain n1 - 600000", "stop-by-hand n1 - 600000");
+        world.RunFor(TimeSpan.FromSeconds(8));
+        Assert.Contains(StatusOf(world, N2).Slots, slot => slot.Halted is not null);
+
+        FaultVerbs.Do(world, FaultStep.Parse("+0 freeze-both n1 - 600000"));
+        world.RunFor(world.InForce.Timing.DeadAfter * 0.6);
+
+        Assert.Contains(StatusOf(world, N2).Slots, slot => slot.IsUnconfirmed);
+    }
+
     [Theory]
     [InlineData("full-run-dir n1 - 600000", true)]
     [InlineData("maintenance n1 - 1;full-run-dir n1 - 600000", false)]

@@ -54,7 +54,7 @@ internal static class UnconfirmedSlots
         var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);
         return owned.Where(slot =>
             reported[slot.Id].FirstOrDefault(own => own.Token >= slot.Token) is { } newest
-                ? newest.Phase != RunPhase.Started
+                ? newest is not { Phase: RunPhase.Started, Halt: null }
                 : knowsMore
         );
     }
