@@ -328,6 +328,10 @@ public sealed record SlotState
     /// <summary>The site of the node that has released it last, which has the first backups; empty: none.</summary>
     public string LastSite { get; init; } = "";
 
+    /// <summary>With <c>failback = manual</c>: the backup node that has lost the slot without being told to stop it.
+    /// It gets the slot back if it can run it. Null: there is none.</summary>
+    public NodeId? InterruptedOn { get; init; }
+
     /// <summary>The node that had to release the slot during a maintenance, and gets it back before the end of the
     /// maintenance. Null: there is none, or it has the slot again.</summary>
     public NodeId? ReservedFor { get; init; }

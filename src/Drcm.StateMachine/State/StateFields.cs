@@ -156,6 +156,7 @@ internal static class StateFields
                 : LogIndex.None,
             IsInRepair = f.HasMore(s.IsInRepair) && f.Flag(s.IsInRepair),
             LastSite = f.HasMore(s.LastSite.Length > 0) ? f.Name(s.LastSite) : "",
+            InterruptedOn = f.HasMore(s.InterruptedOn is not null) ? f.NodeOrNone(s.InterruptedOn) : null,
         };
     }
 

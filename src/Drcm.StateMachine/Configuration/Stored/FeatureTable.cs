@@ -86,6 +86,7 @@ public static class FeatureTable
             d.Resources.Any(r => r is IpAddressDefinition { Prefix: not null })
         ),
         new(FeatureLevel.Fifth, "the ranking of nodes= in a stored configuration"),
+        new(FeatureLevel.Fifth, "the node on which a slot was interrupted in the state"),
         new(FeatureLevel.Fifth, "the early successors of a new primary in the state"),
         new(FeatureLevel.Fifth, "the time of a switchover in the state"),
         new(FeatureLevel.Fifth, "a row with one address for each network", d =>

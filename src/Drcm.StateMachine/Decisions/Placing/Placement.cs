@@ -68,6 +68,13 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                     : $"{slot.Id} starts on {wanted} again: an operator restarts it"
             );
         }
+        if (
+            anchor is null
+            && slot.InterruptedOn is { } last
+            && IsReady(topology.Unit, last)
+            && Apart.Beside(State, slot.Id, last) is null
+        )
+            return new Placed(last, $"{slot.Id} starts on {last} again, because its failback is manual");
         if (anchor is not { } there)
             return Choose(topology, slot);
         return IsFit(topology, slot, there)

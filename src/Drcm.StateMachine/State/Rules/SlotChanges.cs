@@ -43,6 +43,8 @@ internal static class SlotChanges
                 && state.Definition is { } definition
             )
                 slot = slot with { LastSite = Topology.Of(definition).Sites.Of(last) ?? "" };
+            if (slots.GetValueOrDefault(slot.Id) is { } before && before.IsPlaced != slot.IsPlaced)
+                slot = slot with { InterruptedOn = IsInterrupted(state, before, slot) ? before.Owner : null };
             holders = Hold(holders, slots.GetValueOrDefault(slot.Id), slot);
             state = CrontabRecords.Note(state, slots.GetValueOrDefault(slot.Id), slot, IsGone(slot));
             if (IsGone(slot))
@@ -61,6 +63,15 @@ internal static class SlotChanges
             Slots = state.Slots.Remove(slot.Id).Add(name, slot with { Id = name, HomeCopies = SlotState.NoCopies }),
             Holders = Hold(state.Holders, slot, slot with { Id = name }),
         };
+
+    /// <summary>See <see cref="SlotState.InterruptedOn"/>. Slots with a database follow its primary instead.</summary>
+    private static bool IsInterrupted(ClusterState state, SlotState before, SlotState after) =>
+        state is { Level: >= FeatureLevel.Fifth, Definition: { } definition }
+        && before.IsPlaced
+        && before.Owner != before.Id.Home
+        && after.Phase != SlotPhase.Revoked
+        && Topology.Of(definition).Slots.GetValueOrDefault(before.Id) is { Unit: { Databases.IsEmpty: true } unit }
+        && unit.Members.Any(member => member.Resource.Failback.Kind == FailbackKind.Manual);
 
     private static bool IsGone(SlotState slot) => slot is { IsRetired: true, Phase: SlotPhase.Free };
 
