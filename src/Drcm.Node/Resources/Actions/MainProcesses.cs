@@ -56,13 +56,13 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
             return [];
         var unit = await ShowAsync([service.ServiceName]);
         // Debian's postgresql.service has no process, but one unit for each database, which is PartOf it.
-        if (unit is ([], [_, ..], _))
+        if (unit is ([], [_, ..], _, _))
             unit = await ShowAsync(unit.Parts);
         if (unit.Processes.Length > 0)
-            Crashes.Follow(resource.Id, unit.Invocations);
+            Crashes.Follow(resource.Id, unit.Invocations, unit.IsRestarted);
         return unit.Processes;
 
-        async Task<(int[] Processes, string[] Parts, string[] Invocations)> ShowAsync(string[] units)
+        async Task<(int[] Processes, string[] Parts, string[] Invocations, bool IsRestarted)> ShowAsync(string[] units)
         {
             var result = await runner.RunAsync(
                 new ScriptCall
@@ -71,7 +71,7 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
                     Action = ScriptAction.Status,
                     Context = context,
                     Timeout = UnitTimeout,
-                    Words = ["systemctl", "show", "-p", "MainPID,ConsistsOf,InvocationID", "--", .. units],
+                    Words = ["systemctl", "show", "-p", "MainPID,ConsistsOf,InvocationID,NRestarts", "--", .. units],
                 },
                 cancellationToken
             );
@@ -88,7 +88,8 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
                         ?? [],
                 ],
                 [.. values?["ConsistsOf"].SelectMany(v => v.Split(' ', StringSplitOptions.RemoveEmptyEntries)) ?? []],
-                [.. values?["InvocationID"].Where(id => id.Length > 0) ?? []]
+                [.. values?["InvocationID"].Where(id => id.Length > 0) ?? []],
+                values?["NRestarts"].ToArray() is [not "0"]
             );
         }
     }

@@ -19,13 +19,15 @@ internal sealed class UnitCrashes(Func<string[], CancellationToken, Task<string>
     private const int QuestionsMax = 2;
 
     private readonly ConcurrentDictionary<ResourceId, string[]> _running = new();
-    private readonly ConcurrentDictionary<ResourceId, (string Id, int Asked)[]> _ended = new();
+    private readonly ConcurrentDictionary<ResourceId, (string Id, int Asked, bool IsRestarted)[]> _ended = new();
 
     /// <param name="invocations">The invocation IDs of its units now.</param>
-    public void Follow(ResourceId service, string[] invocations)
+    /// <param name="isRestarted">Whether systemd has begun these runs by itself. The journal says that only at the
+    /// level info, which a site may not store.</param>
+    public void Follow(ResourceId service, string[] invocations, bool isRestarted = false)
     {
         var ended = _running.GetValueOrDefault(service, []).Except(invocations, StringComparer.Ordinal);
-        _ended[service] = [.. _ended.GetValueOrDefault(service, []), .. ended.Select(id => (id, 0))];
+        _ended[service] = [.. _ended.GetValueOrDefault(service, []), .. ended.Select(id => (id, 0, isRestarted))];
         _running[service] = invocations;
     }
 
@@ -40,7 +42,7 @@ internal sealed class UnitCrashes(Func<string[], CancellationToken, Task<string>
     {
         if (!_ended.TryRemove(service, out var ended))
             return false;
-        foreach (var (id, _) in ended)
+        foreach (var (id, _, isRestarted) in ended)
         {
             var logged = await run(
                 [
@@ -56,10 +58,13 @@ internal sealed class UnitCrashes(Func<string[], CancellationToken, Task<string>
                 ],
                 cancellationToken
             );
-            if (Array.TrueForAll([Failed, Restarted], m => logged.Contains(m, StringComparison.Ordinal)))
+            if (
+                logged.Contains(Failed, StringComparison.Ordinal)
+                && (isRestarted || logged.Contains(Restarted, StringComparison.Ordinal))
+            )
                 return true;
         }
-        _ended[service] = [.. ended.Where(e => e.Asked + 1 < QuestionsMax).Select(e => (e.Id, e.Asked + 1))];
+        _ended[service] = [.. ended.Select(e => e with { Asked = e.Asked + 1 }).Where(e => e.Asked < QuestionsMax)];
         return false;
     }
 }

@@ -34,4 +34,16 @@ public sealed class UnitCrashesTests
 
         Assert.Equal(count, found);
     }
+
+    [Theory]
+    [InlineData(UnitCrashes.Failed, true)]
+    [InlineData("", false)]
+    public async Task HasCrashed_JournalStoresOnlyWarnings_TheUnitShowsTheRestart(string journal, bool hasCrashed)
+    {
+        var crashes = new UnitCrashes((_, _) => Task.FromResult(journal));
+        crashes.Follow(Web, ["old"]);
+        crashes.Follow(Web, ["new"], isRestarted: true);
+
+        Assert.Equal(hasCrashed, await crashes.HasCrashedAsync(Web, TestContext.Current.CancellationToken));
+    }
 }
