@@ -53,7 +53,26 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             bag.Error(fault.At, fault.What, $"{fault.Remedy}; the row is left out");
         else
             _rows.Add(row);
+        if (row.Exclude.Length == 0 && _rows.Contains(row) && DatabaseIn(row.Directory) is { } database)
+        {
+            bag.Warn(
+                values[2].At,
+                $"{row.Directory} contains the data of {database.Id}, which a push would overwrite",
+                "name another directory, or leave the data out with exclude="
+            );
+        }
     }
+
+    /// <summary>Judges by cm.cfg alone, so it assumes Debian's default place, and follows no link.</summary>
+    private PostgresDefinition? DatabaseIn(string directory) =>
+        definition
+            .Resources.OfType<PostgresDefinition>()
+            .FirstOrDefault(database =>
+                $"{(database.Cluster.StartsWith('/') ? "" : "/var/lib/postgresql/")}{database.Cluster}/".StartsWith(
+                    $"{directory}/",
+                    StringComparison.Ordinal
+                )
+            );
 
     private KeyValues Options(ImmutableArray<CmToken> values)
     {

@@ -67,6 +67,19 @@ public sealed class RsyncTests
         Assert.Equal((Severity.Error, what), (finding.Severity, finding.What));
     }
 
+    [Theory]
+    [InlineData("/srv, mirror", "/srv/pg", true)]
+    [InlineData("/var/lib/postgresql, copy", "17/main", true)]
+    [InlineData("/srv, mirror, exclude=/pg*", "/srv/pg", false)]
+    [InlineData("/srv/p, mirror", "/srv/pg", false)]
+    public void Read_DirectoryWithADatabase_Warns(string row, string cluster, bool isWarned)
+    {
+        var read = CmConfigReader.Read(Text($"www, ip:web, {row}\n[CM_POSTGRES]\nshop, {cluster}, nodes=all"));
+
+        Assert.Single(read.Definition!.Replications);
+        Assert.Equal(isWarned, read.Diagnostics.Any(d => d.What.EndsWith("would overwrite", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Of_MirrorWithLimits_OneArgumentVector()
     {
