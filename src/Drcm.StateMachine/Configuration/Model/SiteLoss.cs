@@ -33,7 +33,9 @@ public sealed record SiteLoss(string Site, ImmutableArray<(string What, string R
             .InOrder.Where(slot => !NodesOf(slot).All(IsHere))
             .Select(s => s.Id.Resource)
             .ToHashSet();
-        if (Names(slot => !elsewhere.Contains(slot.Id.Resource)) is [_, ..] confined)
+        if (Names(slot => !elsewhere.Contains(slot.Id.Resource) && HasRemoteCopy(slot)) is [_, ..] manual)
+            yield return ($"a remote copy takes over {manual} only by hand", "");
+        if (Names(slot => !elsewhere.Contains(slot.Id.Resource) && !HasRemoteCopy(slot)) is [_, ..] confined)
             yield return ($"no node elsewhere takes over {confined}", "add a backup node at another site");
         here = [.. here.Where(slot => elsewhere.Contains(slot.Id.Resource))];
         if (Names(slot => slot.Resource is DatabaseDefinition row && IsConfirmedHere(slot, row)) is [_, ..] unsent)
@@ -43,6 +45,16 @@ public sealed record SiteLoss(string Site, ImmutableArray<(string What, string R
             );
         if (Names(slot => slot.Resource is DatabaseDefinition row && LacksReplicas(slot, row)) is [_, ..] waiting)
             yield return ($"commits of {waiting} wait for its replicas", "");
+        // A node that joins has no site. Commits then rely on it as on another site, wherever it is.
+        var copies = here.Where(slot => slot.Resource is DatabaseDefinition).SelectMany(NodesOf).Distinct();
+        if (copies.Where(node => topology.Sites.Of(node) is null).ToArray() is [_, ..] unplaced)
+        {
+            var nodes = Words.List(unplaced, NamesMax);
+            yield return (
+                $"the newest rows may be only there, because cm.cfg has no site for {nodes}",
+                $"add the key site to [CM_NODE] of {nodes}"
+            );
+        }
         var replicated = StorageCut.Replicated(definition);
         if (Names(slot => !replicated.Contains(slot.Id.Resource) && NeedsProof(slot.Resource)) is [_, ..] unfenced)
         {
@@ -59,6 +71,9 @@ public sealed record SiteLoss(string Site, ImmutableArray<(string What, string R
             slot.Resource is DatabaseDefinition
                 ? DatabasePromise.NodesOf(definition, slot)
                 : slot.Candidates.Select(c => definition.Nodes[c]).Where(n => n.IsActive).Select(n => n.Id);
+
+        bool HasRemoteCopy(SlotTopology slot) =>
+            slot.Resource is DatabaseDefinition row && !row.RemoteNodes.All(IsHere);
 
         bool IsConfirmedHere(SlotTopology slot, DatabaseDefinition row) =>
             NodesOf(slot).Count(node => !IsHere(node)) < row.SyncCopies && NodesOf(slot).Count(IsHere) > row.SyncCopies;

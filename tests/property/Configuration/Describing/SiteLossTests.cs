@@ -33,7 +33,8 @@ public sealed class SiteLossTests
     [InlineData("oslo bergen +oslo", "", "the witness n3 is lost together with other nodes at oslo")]
     [InlineData("os/lo bergen +", "", "cannot be used")]
     [InlineData("oslo oslo +", "sync=sites", "commits of postgres:shop could wait forever")]
-    [InlineData(Cities, "remote=site:bergen", "if the site oslo is lost, no node elsewhere takes over postgres:shop")]
+    [InlineData("oslo oslo + + +", "remote=n2", "if the site oslo is lost, no node elsewhere takes over")]
+    [InlineData("oslo - bergen bergen +", "", "may be only there, because cm.cfg has no site for n2")]
     [InlineData(Cities, "remote=site:paris", "site:paris")]
     [InlineData(Cities, "sync_copies=1\nservice:web, exclusive=yes", "service:web cannot fail over until an operator")]
     public void Read_LayoutHasAGap_NamesIt(string sites, string options, string finding) =>
@@ -43,16 +44,15 @@ public sealed class SiteLossTests
             StringComparison.Ordinal
         );
 
-    [Fact]
-    public void Read_SyncIsSites_SaysWithoutAWarningThatCommitsWait()
+    [Theory]
+    [InlineData("sync=sites", "commits of postgres:shop wait for its replicas")]
+    [InlineData("remote=site:bergen", "a remote copy takes over postgres:shop only by hand")]
+    public void Read_FileAsksForAGap_NamesItWithoutAWarning(string options, string gap)
     {
-        var file = Read(Cities, "sync=sites");
+        var file = Read(Cities, options);
 
         Assert.Empty(file.Diagnostics);
-        Assert.Contains(
-            "the loss of the site oslo: " + "commits of postgres:shop wait for its replicas",
-            Survival.Of(ConfigSummary.Of(file.Definition!)).StopsFor
-        );
+        Assert.Contains($"the loss of the site oslo: {gap}", Survival.Of(ConfigSummary.Of(file.Definition!)).StopsFor);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class SiteLossTests
             string.Join(' ', Topology.Of(Read("a a a a b b b b +").Definition!).WantedVoters)
         );
 
-    /// <param name="sites">The site of each node. A plus marks a witness.</param>
+    /// <param name="sites">The site of each node. A plus marks a witness, and a minus a node without a site.</param>
     private static CmConfigFile Read(string sites, string options = "") =>
         CmConfigReader.Read(
             "[CM_SERVER]\n[CM_POSTGRES]\nshop, 17/main\n[CM_IPADDRS]\nshop, 10.0.0.100\n"
@@ -81,5 +81,5 @@ public sealed class SiteLossTests
     private static string Section(int n, string site) =>
         $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\n"
         + (site[0] == '+' ? "witness = 1\n" : "")
-        + (site == "+" ? "" : $"site = {site.TrimStart('+')}\n");
+        + (site is "+" or "-" ? "" : $"site = {site.TrimStart('+')}\n");
 }
