@@ -25,6 +25,8 @@ start_patroni() {
     printf 'etcd:\n  hosts: %s\n' "${address//,/:2379,}:2379" | put /etc/patroni/dcs.yml "$1"
     edit "$1" /etc/patroni/config.yml.in 's/^# *synchronous_mode:.*/    synchronous_mode: true/' \
         's/^#( *- host +all +all +@NETWORK@.*)/\1/' 's/^name: .*/name: n'"$1/"
+    # pg_rewind logs in as the superuser. Without a password, a former primary cannot return.
+    edit "$1" /etc/patroni/config.yml.in 's/^( +password:) *$/\1 "rewind"/'
     typed "$1" "pg_createconfig_patroni --hostip=$net.1$1 --network=$net.0/24 $installed main"
     typed "$1" "systemctl start patroni@$installed-main"
 }

@@ -26,7 +26,8 @@ measure() {
         ((failures == 0)) || exit 1
     done
     median=$(printf '%s\n' "${pauses[@]}" | jq --slurp 'sort[length / 2 | floor]')
-    ratio=$(jq --null-input "$median / ${of_drcm:=$median} * 10 | round / 10")
+    of_drcm=${of_drcm:-$median}
+    ratio=$(jq --null-input "$median / $of_drcm * 10 | round / 10")
     figures+=("| $1 | $median s | $ratio | ${pauses[*]} | $(cut -d ' ' -f 1 /proc/loadavg) |")
     printf '\n%s\n' "${figures[-1]}"
 }
