@@ -18,6 +18,12 @@ internal sealed record DatabaseFiles(
     string Log
 )
 {
+    /// <summary>Suffix of the folder beside the data that has the administrator's files during a replacement.</summary>
+    public const string SavedEnding = "drcm-settings";
+
+    /// <summary>The subfolder with those files.</summary>
+    public const string SavedName = "saved";
+
     /// <summary>drcm's settings file, which PostgreSQL reads as its <c>config_file</c>.</summary>
     public string OwnSettings => Path.Combine(Data, "drcm.conf");
 

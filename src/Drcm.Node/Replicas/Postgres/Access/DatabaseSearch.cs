@@ -27,21 +27,16 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
                 $"{cluster.TrimEnd('/')}.log"
             )
             : await FindDebianClusterAsync(cluster, cancellationToken);
-        var port = await DatabasePrograms.ReadSettingAsync(
-            files.Programs,
-            files.Settings,
-            "port",
-            cancellationToken,
-            files.Owner
-        );
-        var hbaFile = await DatabasePrograms.ReadSettingAsync(
-            files.Programs,
-            files.Settings,
-            "hba_file",
-            cancellationToken,
-            files.Owner
-        );
-        return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = hbaFile };
+        // An interrupted pg_rewind leaves the settings in the data directory empty, or as those of the primary.
+        var saved = $"{files.Data}.{DatabaseFiles.SavedEnding}/{DatabaseFiles.SavedName}";
+        var savedSettings = Path.Combine(saved, "postgresql.conf");
+        var settings = Path.IsPathRooted(cluster) && File.Exists(savedSettings) ? savedSettings : files.Settings;
+        var port = int.Parse(await ReadAsync("port"), CultureInfo.InvariantCulture);
+        var hbaFile = await ReadAsync("hba_file");
+        return files with { Port = port, Access = hbaFile.Replace(saved, files.Data, StringComparison.Ordinal) };
+
+        Task<string> ReadAsync(string name) =>
+            DatabasePrograms.ReadSettingAsync(files.Programs, settings, name, cancellationToken, files.Owner);
     }
 
     /// <summary>The data directory of a cluster, whatever it contains; null: this host has no such cluster.</summary>

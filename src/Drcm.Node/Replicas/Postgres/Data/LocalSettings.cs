@@ -8,7 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// node. On Debian, most are elsewhere.</summary>
 internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 {
-    private const string Ending = "drcm-settings";
+    private const string Ending = DatabaseFiles.SavedEnding;
 
     private readonly UserFiles _userFiles = new(files);
 
@@ -92,7 +92,7 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     public static bool IsNeeded(OwnFolder folder) =>
         folder.Path.EndsWith($".{Ending}", StringComparison.Ordinal) && Directory.Exists(SavedIn(folder.Path));
 
-    private static string SavedIn(string folder) => Path.Combine(folder, "saved");
+    private static string SavedIn(string folder) => Path.Combine(folder, DatabaseFiles.SavedName);
 
     private static string UniquePathIn(string folder) => Path.Combine(folder, $"{Guid.NewGuid():N}");
 

@@ -50,6 +50,23 @@ public sealed class DatabaseSearchTests
     }
 
     [Fact]
+    public async Task FindAsync_InterruptedRewindHasEmptiedTheSettings_ReadsTheSavedOnes()
+    {
+        Assert.SkipUnless(PostgresProgram.WhyUnavailable.Length == 0, PostgresProgram.WhyUnavailable);
+        using var directory = new TemporaryDirectory();
+        var data = directory.Make("data");
+        GiveAway(directory, data);
+        directory.Write("data/PG_VERSION", $"{Version}\n");
+        var settings = directory.Write("data/postgresql.conf", "");
+        directory.Make("data.drcm-settings/saved");
+        directory.Write("data.drcm-settings/saved/postgresql.conf", "port = 5433\n");
+
+        var files = await new DatabaseSearch().FindAsync(data, None);
+
+        Assert.Equal((settings, 5433, $"{data}/pg_hba.conf"), (files.Settings, files.Port, files.Access));
+    }
+
+    [Fact]
     public async Task FindAsync_DataDirectoryOfRoot_IsRefused()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs a folder of root");
