@@ -50,6 +50,10 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     private StalledWal _stalledWal = new(context.Time);
     private SyncList _syncList = SyncList.Nobody;
 
+    /// <summary>The postmaster that was last seen as a replica. If it is a primary now, this daemon has watched it
+    /// since its promotion.</summary>
+    private int? _replicaPid;
+
     public bool IsHung => _unansweredFor >= context.HungAfter();
 
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
@@ -83,6 +87,8 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         _remainingWal.See(server is { IsPrimary: false } && _lastAnswer?.Facts.IsStreaming != true);
         if (server is null)
             return null;
+        if (!server.IsPrimary)
+            _replicaPid = server.Id;
         if (_connectProbe.IsCompleted && context.Time.GetElapsedTime(_probedAt) >= ProbeInterval)
             (_connectProbe, _probedAt) = (ProbeAsync(server), context.Time.GetTimestamp());
         // A query left from an earlier poll may predate a change of role or primary, so its answer proves no streaming.
@@ -147,12 +153,14 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
                 _syncList = progress.List;
             if (!facts.IsPrimary)
                 return new ServerAnswer(facts, []);
-            var reports = _stalledReplicas.IsNew ? await context.ReplicaReports().WaitAsync(cancellationToken) : [];
+            // Right after a promotion, healthy replicas are not awaited yet, because they still change their timeline.
+            var isPastUnknown = _stalledReplicas.IsNew && _server?.Id != _replicaPid;
+            var reports = isPastUnknown ? await context.ReplicaReports().WaitAsync(cancellationToken) : [];
             var walSenders = await ServerFacts.ReplicasAsync(session, cancellationToken);
             var flushed = walSenders
                 .GroupBy(sender => sender.Copy, sender => sender.Flushed)
                 .ToDictionary(sender => sender.Key, sender => sender.Max());
-            if (_stalledReplicas.IsNew)
+            if (isPastUnknown)
             {
                 _stalledReplicas.Doubt(
                     flushed.ExceptBy(

@@ -73,6 +73,40 @@ public sealed class SickPrimaryTests
         );
     }
 
+    /// <summary>After a promotion, it would leave the list, and commits would wait for no replica.</summary>
+    [Fact]
+    public async Task Report_StreamingReplicaHasNoSender_IsStalledUnlessThePromotionWasSeen()
+    {
+        await using var primary = await TestDatabase.MakeAsync();
+        await primary.StartPlainAsync();
+        var replica = new ReplicaReport("shop", "b", ReplicaRole.Standby, default) { Receipt = StreamState.Streaming };
+        var state = new ReplicaStateFile(primary.Beside("copy"), Primary);
+        var context = new ReplicaContext("shop", primary.Files, state, _ => primary.Address, TimeSpan.Zero, _ => { })
+        {
+            ReplicaReports = () => Task.FromResult<ReplicaReport[]>([replica]),
+        };
+        var running = primary.Server.Running!;
+
+        Assert.Equal("b", await StalledAfterAsync([running]));
+        Assert.Equal("", await StalledAfterAsync([running with { IsPrimary = false }, running]));
+
+        async Task<string> StalledAfterAsync(Postmaster[] servers)
+        {
+            await using var watch = new ServerWatch(context);
+            foreach (var server in servers)
+            {
+                await Wait.UntilAsync(
+                    "it answers",
+                    async end =>
+                        await watch.AskServerAsync(server, new OrderProgress(default), end)
+                            is { Facts.End.Timeline: > 0 },
+                    Test
+                );
+            }
+            return string.Join(' ', watch.Stalled);
+        }
+    }
+
     /// <summary>With <c>commit_delay</c>, a session has the lock for writing WAL nearly all the time.</summary>
     [Fact]
     public async Task Report_WriteOfWalHangs_IsHungUntilItContinues()
