@@ -12,6 +12,12 @@ internal static class SocketSetup
     /// <summary>The shortest user timeout, which lets TCP resend a lost packet once.</summary>
     private const int UserTimeoutLeastMs = 400;
 
+    /// <summary>TCP_MAXSEG of Linux. If it is set before connecting, it applies to both directions.</summary>
+    private const int TcpMaxSegmentOption = 2;
+
+    /// <summary>Fits into a packet of 1,280 bytes, which every link with IPv6 has to carry.</summary>
+    private const int SegmentBytesMax = 1220;
+
     private const int KeepAliveIdleSeconds = 1;
     private const int KeepAliveIntervalSeconds = 1;
     private const int KeepAliveProbes = 2;
@@ -28,6 +34,17 @@ internal static class SocketSetup
             Span<byte> milliseconds = stackalloc byte[sizeof(int)];
             BitConverter.TryWriteBytes(milliseconds, Math.Max(UserTimeoutLeastMs, (int)userTimeout.TotalMilliseconds));
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeoutOption, milliseconds);
+        }
+    }
+
+    /// <summary>Keeps packets small, because a tunnel between sites may drop large ones silently. Keep-alives would
+    /// still pass, so the leader would stay, and the nodes behind the tunnel would lose their leases by O7.</summary>
+    public static void LimitSegments(Socket socket, IPAddress remote)
+    {
+        if (OperatingSystem.IsLinux() && !IPAddress.IsLoopback(remote))
+        {
+            var bytes = BitConverter.GetBytes(SegmentBytesMax);
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpMaxSegmentOption, bytes);
         }
     }
 
@@ -55,6 +72,7 @@ internal static class SocketSetup
         try
         {
             Apply(socket, userTimeout);
+            LimitSegments(socket, remote.Address);
             if (localAddress is not null && localAddress.AddressFamily == remote.AddressFamily)
             {
                 BindIfThere(socket, localAddress);
