@@ -20,14 +20,21 @@ internal static class StoredData
 
     /// <summary>The OIDs of the databases that users have created or filled.</summary>
     /// <exception cref="IOException">The directory cannot be read.</exception>
-    public static IEnumerable<string> UsedDatabases(DatabaseFiles files) =>
-        new DirectoryInfo(Path.Combine(files.Data, "base"))
+    public static IEnumerable<string> UsedDatabases(DatabaseFiles files)
+    {
+        var databases = new DirectoryInfo(Path.Combine(files.Data, "base"))
             .EnumerateDirectories()
-            .Where(d => IsOfUser(d) || d.EnumerateFiles().Any(IsOfUser))
-            .Select(d => d.Name);
+            .Where(d => Oid(d) > 0)
+            .Select(d => (d.Name, Oid: Oid(d), Newest: d.EnumerateFiles().Select(Oid).DefaultIfEmpty().Max()))
+            .ToArray();
+        // Tables from single-user mode can have low OIDs. They are still newer than those of template0.
+        var initial = databases.Select(d => d.Newest).Append(FirstUserNumber - 1).Min();
+        return databases.Where(d => d.Oid >= FirstUserNumber || d.Newest > initial).Select(d => d.Name);
+    }
 
-    /// <summary>Whether the entry is named after a user's OID. A suffix may follow: <c>16384_vm</c>.</summary>
-    private static bool IsOfUser(FileSystemInfo entry) =>
+    /// <summary>The OID after which the entry is named, or 0. A suffix may follow: <c>16384_vm</c>.</summary>
+    private static long Oid(FileSystemInfo entry) =>
         long.TryParse(entry.Name.Split('_', '.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && number >= FirstUserNumber;
+            ? number
+            : 0;
 }
