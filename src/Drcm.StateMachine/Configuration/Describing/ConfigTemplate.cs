@@ -100,6 +100,7 @@ public static class ConfigTemplate
             nodename = cmnode2
             hostname = vm2.example.com
             keep_alive_ip = 192.168.122.112
+            ##site = bergen
             keep_filesystems = 1
 
             # A small third machine that runs no resources. With it, two nodes still have a majority when one of them is lost.
