@@ -45,7 +45,7 @@ internal readonly partial record struct RunName(long Namespace, int Process, ulo
     [GeneratedRegex(
         "drcmt-n(?<namespace>[0-9]{1,10})-(?<process>[0-9]{1,9})-(?<start>[0-9]{1,18})",
         RegexOptions.None,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Pattern();
 }

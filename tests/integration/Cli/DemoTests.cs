@@ -151,10 +151,10 @@ public sealed partial class DemoTests : IDisposable
         return found;
     }
 
-    [GeneratedRegex(@"/\S*drcm-demo-\d+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"/\S*drcm-demo-\d+", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex DirectoryName();
 
-    [GeneratedRegex(@"http://\S+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"http://\S+", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex PageAddress();
 
     private const string TwoNodes = """

@@ -199,7 +199,7 @@ internal sealed partial class NewHost(string config, bool isSure)
     [GeneratedRegex(
         @"^(raft-\d+-.+-\d+|audit\.db(\.damaged)?(-wal|-shm|-journal)?)$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex LogOrHistory();
 

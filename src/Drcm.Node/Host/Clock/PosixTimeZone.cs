@@ -90,7 +90,7 @@ internal static partial class PosixTimeZone
             + @"((?<summer>[A-Za-z]{3,}|"
             + @"<[A-Za-z0-9+-]{3,}>)[^,\s]*(?<rule>,\S+)?)?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Pattern();
 }

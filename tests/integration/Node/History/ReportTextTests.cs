@@ -110,6 +110,6 @@ public sealed partial class ReportTextTests : IDisposable
     private static string Folder([CallerFilePath] string here = "") =>
         Path.GetFullPath($"{Path.GetDirectoryName(here)}/../../testdata/audit");
 
-    [GeneratedRegex(@"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex StampPattern();
 }

@@ -103,6 +103,6 @@ public sealed partial class ManualTests
             _ => [option.Name, "1"],
         };
 
-    [GeneratedRegex("--[a-z][a-z-]*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("--[a-z][a-z-]*", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex OptionPattern();
 }

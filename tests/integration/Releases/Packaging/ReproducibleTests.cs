@@ -33,7 +33,7 @@ public sealed partial class ReproducibleTests
     [GeneratedRegex(
         @"partial (class|record|struct) (?<name>\w+)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex PartialType();
 }

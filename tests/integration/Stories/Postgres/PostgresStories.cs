@@ -67,6 +67,6 @@ public sealed partial class PostgresStories
         await shop.NoRowIsLostAsync();
     }
 
-    [GeneratedRegex(@"drcm_database_\w+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"drcm_database_\w+", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex DatabaseMetric();
 }

@@ -95,7 +95,7 @@ public sealed partial class SiteExampleTests
     [GeneratedRegex(
         @"/etc/drcm/resources/(?<name>[\w.]+)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Script();
 }

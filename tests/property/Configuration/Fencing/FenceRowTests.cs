@@ -108,7 +108,7 @@ public sealed partial class FenceRowTests
     [GeneratedRegex(
         @"(fence = |`)(?<row>fence_\w+, [^`\n]+)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Row();
 }

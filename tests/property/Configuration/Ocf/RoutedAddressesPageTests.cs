@@ -77,7 +77,7 @@ public sealed partial class RoutedAddressesPageTests
     [GeneratedRegex(
         "^```\\w*\n(?<text>.*?)^```",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline | RegexOptions.Singleline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Block();
 }

@@ -235,14 +235,14 @@ internal static partial class MetricNames
     [GeneratedRegex(
         """(?<label>[a-z_]+)="(?<value>[^"]*)" """,
         RegexOptions.IgnorePatternWhitespace,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex LabelPattern();
 
     [GeneratedRegex(
         @"^\s+- (alert|record): (?<name>\S+)$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex RulePattern();
 }

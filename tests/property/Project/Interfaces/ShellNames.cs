@@ -67,34 +67,34 @@ internal static partial class ShellNames
     private static bool Contains(string text, string word) =>
         Regex.IsMatch(text, $@"\b{word}\b", RegexOptions.None, TimeSpan.FromSeconds(1));
 
-    [GeneratedRegex(@"\$# -(?:ne|eq) (?<count>\d)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\$# -(?:ne|eq) (?<count>\d)", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex CountPattern();
 
     /// <summary>A <c>case</c> over an argument: an action or an option.</summary>
     [GeneratedRegex(
         @"^\s*case (?:\$action|\$\d|\$\{!#\}) in(?<body>.*?)\besac$",
         RegexOptions.Multiline | RegexOptions.Singleline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex CasePattern();
 
     [GeneratedRegex(
         @"^\s*(?<words>(?:--)?[a-z]+(?: \| (?:--)?[a-z]+)*)\)",
         RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex LabelPattern();
 
-    [GeneratedRegex(@"^(?<name>\w+)\(\)", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^(?<name>\w+)\(\)", RegexOptions.Multiline, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex FunctionPattern();
 
-    [GeneratedRegex(@"(?:^|[,;] )(?<code>\d+) [a-z]", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"(?:^|[,;] )(?<code>\d+) [a-z]", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex CodePattern();
 
     [GeneratedRegex(
         @"\$\{(?<name>[A-Z]\w+):?[-=+]|^export (?<name>[A-Z]\w+)=",
         RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex VariablePattern();
 }

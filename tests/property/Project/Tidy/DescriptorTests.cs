@@ -36,9 +36,9 @@ public sealed partial class DescriptorTests
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
-    [GeneratedRegex("""EntryPoint = "close"|extern int close\(""", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("""EntryPoint = "close"|extern int close\(""", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex ImportPattern();
 
-    [GeneratedRegex(@"\bPosix\.Close\((?<what>[^)]*)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\bPosix\.Close\((?<what>[^)]*)", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex CallPattern();
 }

@@ -49,6 +49,6 @@ public sealed partial class DocsPathTests
             ? Directory.EnumerateFileSystemEntries(path).SelectMany(Below).Prepend(path)
             : [path];
 
-    [GeneratedRegex(@"`(?<path>[\w.-]+/[\w./-]*)[` ]", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"`(?<path>[\w.-]+/[\w./-]*)[` ]", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex QuotedPath();
 }

@@ -211,31 +211,31 @@ public sealed partial class DocsTests
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
-    [GeneratedRegex(@"^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Fences();
 
     [GeneratedRegex(
         @"\]\((?<target>(?!https?:|mailto:)[^)\s]+)\)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Link();
 
     [GeneratedRegex(
         "^#+ (?<text>.+)$",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Heading();
 
     [GeneratedRegex(
         @"^(\$ )?(\./)?drcm (?<words>[a-z].*)$",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex ExampleCall();
 
-    [GeneratedRegex(@"`(\./)?drcm (?<words>[a-z][^`]*)`", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"`(\./)?drcm (?<words>[a-z][^`]*)`", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex InlineCall();
 
     /// <summary>Matches what is not part of the command: quoted text, comments, and everything after a pipe or a
@@ -243,27 +243,27 @@ public sealed partial class DocsTests
     [GeneratedRegex(
         """(?<=")[^"]*(?=")| +(#|\||>|&&).*$""",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Aside();
 
     [GeneratedRegex(
         @"^(?<key>[a-z_]+) *=",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex SettingLine();
 
     [GeneratedRegex(
         @"^\[CM_(OPTIONS|ALERTS|REPLICATION)\][^\[]*",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex RowsWithKeys();
 
-    [GeneratedRegex("""(?<=, *"?)(?<key>[a-z_]+)=""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("""(?<=, *"?)(?<key>[a-z_]+)=""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex RowKey();
 
-    [GeneratedRegex("`(?<key>[a-z_]+) = ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("`(?<key>[a-z_]+) = ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex InlineSetting();
 }

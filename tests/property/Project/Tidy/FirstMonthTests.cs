@@ -28,7 +28,7 @@ public sealed partial class FirstMonthTests
     [GeneratedRegex(
         @"^\$ (?<command>.+?)( +#.*)?$|^(?<command>(drcm|systemctl) .+?) +#",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Command();
 }

@@ -132,31 +132,31 @@ public sealed partial class FolderTests
     [GeneratedRegex(
         @"^\| `(?<name>[\w/]+)`",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Rooms();
 
-    [GeneratedRegex("//.*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("//.*", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Comments();
 
     [GeneratedRegex(
         @"\b(class|record struct|record|struct|interface|enum)\s+(?<name>[A-Z]\w+)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex TypeNames();
 
     [GeneratedRegex(
         @"<Using Include=""(?<name>[\w.]+)""",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex SharedUsings();
 
     [GeneratedRegex(
         @"^(?<word>using( static)?|namespace) (?<name>[\w.]+);",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Namespaces();
 
@@ -164,7 +164,7 @@ public sealed partial class FolderTests
     [GeneratedRegex(
         @"(?<![.\w])(?<name>[A-Z]\w+)|\b(?<prefix>[A-Z]\w+)\.(?<name>[A-Z]\w+)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex TypesOrMembers();
 

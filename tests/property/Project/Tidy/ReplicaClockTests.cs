@@ -42,21 +42,21 @@ public sealed partial class ReplicaClockTests
     [GeneratedRegex(
         @"Stopwatch|TickCount|CancelAfter|Thread\.Sleep|DateTime(Offset)?\s*\.(Utc)?Now",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 5000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Clocks();
 
     [GeneratedRegex(
         @"(Task\s*\.Delay|\.WaitAsync|new CancellationTokenSource)\((?<arguments>([^()]|\([^()]*\))+)\)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 5000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Waits();
 
     [GeneratedRegex(
         @",\s*([\w.]*[tT]ime|TimeProvider\.System)\b|^\s*([\w.]*[tT]oken|end|ended)\s*$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 5000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex ProviderOrOnlyToken();
 }

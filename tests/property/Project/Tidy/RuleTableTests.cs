@@ -79,16 +79,16 @@ public sealed partial class RuleTableTests
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
-    [GeneratedRegex(@"^### (?<rule>[OT]\d+): ", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^### (?<rule>[OT]\d+): ", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex HeadingPattern();
 
     [GeneratedRegex(
         @"^\| (?<rule>(?:[OT]|rule )\d+) \|[^|]*\|(?<names>[^|]*)\|$",
         RegexOptions.None,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex RowPattern();
 
-    [GeneratedRegex("`(?<name>[A-Za-z_.-]+)`", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("`(?<name>[A-Za-z_.-]+)`", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex NamePattern();
 }

@@ -96,7 +96,7 @@ internal static partial class CommandCheck
     [GeneratedRegex(
         @"(\s*[12&]?>+\s*(/dev/null|&1))*(\s*(&&\s*exit 0\s*)?\|\|\s*exit 1)?;?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Ending();
 
@@ -104,7 +104,7 @@ internal static partial class CommandCheck
     [GeneratedRegex(
         @"^((\S*/)?(ba)?sh -c )?['""(]*(echo|:|true|exec \d)?\s*<?>?\s*/dev/tcp/(?<host>[^/\s]+)/(?<port>\d+)[)'""]*$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Port();
 
@@ -112,13 +112,13 @@ internal static partial class CommandCheck
     [GeneratedRegex(
         @"(^|\s)(\|\|?|&&|[12&]?>|<|!|\[\[)|[;&]\s|\$\(|`",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Operator();
 
-    [GeneratedRegex(@"\[\[|/dev/tcp/", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\[\[|/dev/tcp/", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex OfBash();
 
-    [GeneratedRegex("^-[fsSk]+o?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^-[fsSk]+o?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex ShortOptions();
 }

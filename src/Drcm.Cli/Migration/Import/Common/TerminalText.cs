@@ -25,7 +25,7 @@ internal static partial class TerminalText
     [GeneratedRegex(
         @"\e\[[0-9;:]*m|\e\[0?K|\e\[\?[0-9;]*[hl]|\e[()][0-9A-Z]|\e\][^\a\e\n]*(\a|\e\\)|\x0F",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Harmless();
 
@@ -34,7 +34,7 @@ internal static partial class TerminalText
     [GeneratedRegex(
         @"(\^\[|ESC)?\[[0-9]{1,3}(;[0-9]{1,3})*m|[\x00-\x08\x0E-\x1F\x7F\x9B]",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Suspect();
 }

@@ -45,16 +45,16 @@ internal static partial class KeepalivedVariables
 
     private static bool IsOn(string node, string host) => host == node || host == node.Split('.')[0];
 
-    [GeneratedRegex(@"^\s*@(?<not>\^?)(?<host>\S+)\s", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^\s*@(?<not>\^?)(?<host>\S+)\s", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Condition();
 
     [GeneratedRegex(
         @"^\s*\$(?<name>\w+)\s*=(?<value>.*)$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Definition();
 
-    [GeneratedRegex(@"\$\{(?<name>\w+)\}|\$(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\$\{(?<name>\w+)\}|\$(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Use();
 }

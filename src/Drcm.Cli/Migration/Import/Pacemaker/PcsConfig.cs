@@ -226,7 +226,7 @@ internal static partial class PcsConfig
     [GeneratedRegex(
         @"^(?<kind>Resource|Group|Clone|Master|Bundle): (?<id>\S+)( \((?<agent>.*)\))?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex ResourceLine();
 
@@ -234,17 +234,17 @@ internal static partial class PcsConfig
         @"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s+[^\s=""]+=|\s+\(|\s*$)|"".*?""(?=\s+[^\s=""]+=|"
             + @"\s+\(|\s*$)|""[^""]*""(?=\s)|'[^']*'(?=\s|$)|\S*)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Pair();
 
-    [GeneratedRegex(@"^(?<name>[\w-]+): (?<value>\S+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^(?<name>[\w-]+): (?<value>\S+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex SettingLine();
 
     [GeneratedRegex(
         @"^Level (?<index>\d+)( -|:) (?<devices>.+)$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex LevelLine();
 }

@@ -198,7 +198,7 @@ internal static partial class PcsConstraints
         @"^((?<how>[A-Z]\w+) )?(resource )?'?(?<one>[^\s']+)'? with "
             + @"((?<how2>[A-Z]\w+) (?=resource '))?(resource )?'?(?<other>[^\s']+)'?",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex ColocationLine();
 
@@ -206,7 +206,7 @@ internal static partial class PcsConstraints
         @"^((?<how>start|stop|promote|demote) )?(resource )?'?(?<one>[^\s']+)'? then "
             + @"((?<how2>start|stop|promote|demote) )?(resource )?'?(?<other>[^\s']+)'?",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex OrderLine();
 
@@ -214,17 +214,17 @@ internal static partial class PcsConstraints
         @"^((?<role>[A-Z]\w+) )?resource (?<pattern>pattern )?'(?<rsc>[^']+)'"
             + @"( (?<verb>prefers|avoids) node '(?<node>[^']+)' with score (?<score>\S+))?",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex LocationLine();
 
     [GeneratedRegex(
         @"\((?<name>[a-z-]+): ?(?<value>[^)]+)\)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex DetailInLine();
 
-    [GeneratedRegex("'(?<name>[^']+)'", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("'(?<name>[^']+)'", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex QuotedName();
 }

@@ -81,9 +81,9 @@ internal static partial class PcsWrapping
         return !isWhole && line.Length == width && word.Length + rest.Length > width - Indent(next);
     }
 
-    [GeneratedRegex(@"^[A-Z][A-Za-z/ ]*:( \S+)*$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^[A-Z][A-Za-z/ ]*:( \S+)*$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Heading();
 
-    [GeneratedRegex(@"^[\w.-]+=\S", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^[\w.-]+=\S", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Setting();
 }

@@ -242,17 +242,17 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     [GeneratedRegex(
         "^postgres(ql)?://([^/]*@)?(?<host>[^/?,]*)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex UriPattern();
 
     [GeneratedRegex(
         @"(^|[\s?&])host(addr)?\s*=\s*'?(?<host>[^\s',&]+)",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex HostPattern();
 
-    [GeneratedRegex("^/(?<cluster>[0-9]+/[^/]+)/?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("^/(?<cluster>[0-9]+/[^/]+)/?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex DebianPattern();
 }

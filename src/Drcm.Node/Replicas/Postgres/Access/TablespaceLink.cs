@@ -54,7 +54,7 @@ internal sealed partial record TablespaceLink(string Link, string Location)
     [GeneratedRegex(
         @"^drcm\.(copy|replaced)-\d{8}-\d{6}(-\d+)?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex OwnName();
 }

@@ -170,6 +170,6 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     }
 
     /// <summary>Matches a progress line, such as <c>12345/67890 kB (18%), 0/1 tablespace</c>.</summary>
-    [GeneratedRegex(@"kB \((?<share>\d+)%\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"kB \((?<share>\d+)%\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex ProgressLine();
 }

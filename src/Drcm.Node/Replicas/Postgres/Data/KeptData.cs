@@ -172,14 +172,14 @@ internal static partial class KeptData
     [GeneratedRegex(
         $@"\.({Replaced}|{Diverged}|{Unarchived})[0-9A-F-]+$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex FormerDataSuffix();
 
     [GeneratedRegex(
         @"\.(replaced|copy)-\d{8}-\d{6}(-\d+)?(\.away)?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex ExchangeSuffix();
 }

@@ -76,13 +76,13 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
         @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|"
             + @"RECOVERYXLOG|RECOVERYHISTORY)$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex WalEntryName();
 
     /// <summary>Matches the suffix that drcm gives a WAL folder. Restored data keep their WAL in the folder that drcm
     /// has made.</summary>
-    [GeneratedRegex(@"\.(copy|replaced)-\d{8}-\d{6}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\.(copy|replaced)-\d{8}-\d{6}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex OwnEnding();
 
     private void Link(string data, string wal) =>

@@ -64,6 +64,6 @@ internal sealed partial class HostAccess(DatabaseFiles files)
                 );
 
     /// <summary><c>@FILE</c> with names. PostgreSQL looks for it beside the file that refers to it.</summary>
-    [GeneratedRegex(@"(?<=[\s,])@(?=[^/\s])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"(?<=[\s,])@(?=[^/\s])", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Reference();
 }

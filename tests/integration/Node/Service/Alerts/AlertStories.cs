@@ -124,7 +124,7 @@ public sealed partial class AlertStories : IAsyncDisposable
     [GeneratedRegex(
         @"Subject: \[drcm\] warning: n\d is down \(and 1 more\)\n",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Died();
 }

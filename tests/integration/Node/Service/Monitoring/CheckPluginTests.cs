@@ -108,6 +108,6 @@ public sealed partial class CheckPluginTests : IDisposable
     private Task<ProgramResult> CheckAsync(params string[] words) =>
         RunProgram.ToEndAsync(Path.Combine(Folder, "check_drcm"), words, Ended, ("PATH", _bin.Root));
 
-    [GeneratedRegex("--[a-z]+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("--[a-z]+", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Option();
 }

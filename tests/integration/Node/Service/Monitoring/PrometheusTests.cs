@@ -188,19 +188,19 @@ public sealed partial class PrometheusTests
     private static IEnumerable<string> Names(IEnumerable<string> expressions) =>
         expressions.SelectMany(e => SeriesName().Matches(e).Select(m => m.Value)).Distinct(StringComparer.Ordinal);
 
-    [GeneratedRegex(@"(?<![\w:])(?:\w+:)?(?:drcm|process)_[\w:]+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"(?<![\w:])(?:\w+:)?(?:drcm|process)_[\w:]+", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex SeriesName();
 
-    [GeneratedRegex(@"^drcm_quorum\S* 0\b", RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^drcm_quorum\S* 0\b", RegexOptions.Multiline, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex NoQuorum();
 
-    [GeneratedRegex(@"- alert: (?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"- alert: (?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex AlertName();
 
     [GeneratedRegex(
         @"^# TYPE (?<name>\w+) ",
         RegexOptions.Multiline | RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex TypeLine();
 }

@@ -62,10 +62,10 @@ public sealed partial record OcfAgent(
     }
 
     /// <summary>Valid file names: no slash, and no dot at the beginning.</summary>
-    [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}\z", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}\z", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Name();
 
     /// <summary>Valid names of environment variables.</summary>
-    [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_]{0,63}\z", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\A[A-Za-z_][A-Za-z0-9_]{0,63}\z", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex ParameterName();
 }

@@ -127,6 +127,6 @@ public sealed partial record OcfMetadata(
         };
     }
 
-    [GeneratedRegex(@"\n(?![-*])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\n(?![-*])", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex BrokenLine();
 }

@@ -160,17 +160,17 @@ public static partial class PostgresSections
             : null;
     }
 
-    [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.]*\s*=", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.]*\s*=", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Setting();
 
     /// <summary>One of PostgreSQL's own settings with a number or a switch.</summary>
     [GeneratedRegex(
         @"^\w+ = '?(-?[\d.]+ ?[A-Za-z]{0,3}|on|off)'?$",
         RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000
+        matchTimeoutMilliseconds: 30_000
     )]
     private static partial Regex Plain();
 
-    [GeneratedRegex(@"^'([^'\\]|\\.|'')*'$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"^'([^'\\]|\\.|'')*'$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Quoted();
 }
