@@ -34,7 +34,7 @@ public sealed class OcfRowTests
         Assert.Equal("list it in [CM_SERVICES], as the resource_script of a service", found.Remedy);
     }
 
-    /// <summary>The parameters that the columns of a row become. docs/scripts.md has the same table.</summary>
+    /// <summary>The parameters that the columns of a row become. docs/scripts.md lists them too.</summary>
     [Theory]
     [InlineData("ip:a", "ip=10.0.0.7 ipv6addr=10.0.0.7 cidr_netmask=24 nic=eth0 arp_count=1")]
     [InlineData("ip:b", "ip=10.0.0.8 ipv6addr=10.0.0.8 cidr_netmask=32")]
