@@ -59,8 +59,11 @@ internal static class NarrowTables
     /// <summary>Each column is followed by two blanks.</summary>
     private static int WidthOf(TableModel table) =>
         table
-            .Headers.Select((header, i) =>
-                header == "WHY" ? ReasonWidth : table.Rows.Select(row => row[i].Text.Length).Append(header.Length).Max()
+            .Headers.Select(
+                (header, i) =>
+                    header == "WHY"
+                        ? ReasonWidth
+                        : table.Rows.Select(row => row[i].Text.Length).Append(header.Length).Max()
             )
             .Sum(length => length + 2);
 }

@@ -98,14 +98,7 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
         {
             var json =
                 JsonSerializer.Serialize(
-                    AlertPayload.Of(
-                        message.Id,
-                        self,
-                        wallClock.GetUtcNow(),
-                        text,
-                        message.Items,
-                        most
-                    ),
+                    AlertPayload.Of(message.Id, self, wallClock.GetUtcNow(), text, message.Items, most),
                     ControlJson.Default.AlertPayload
                 ) + "\n";
             if (most == 0 || Encoding.UTF8.GetByteCount(json) <= InputPipe.BytesMax)

@@ -37,14 +37,7 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
         {
             var now = wallClock.GetUtcNow();
             var body = JsonSerializer.SerializeToUtf8Bytes(
-                AlertPayload.Of(
-                    message.Id,
-                    self,
-                    now,
-                    text,
-                    message.Items,
-                    AlertPayload.IncidentsMax
-                ),
+                AlertPayload.Of(message.Id, self, now, text, message.Items, AlertPayload.IncidentsMax),
                 ControlJson.Default.AlertPayload
             );
             using var request = new HttpRequestMessage(HttpMethod.Post, row.Url)

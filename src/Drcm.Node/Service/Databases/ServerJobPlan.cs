@@ -58,7 +58,10 @@ internal sealed class ServerJobPlan : IJobPlan
 
     private CopyLine AfterReload(CopyLine copy) =>
         _pending.GetValueOrDefault(copy.Node) is { } pending
-            ? copy with { PendingRestart = pending.Length > 0 ? pending : null }
+            ? copy with
+            {
+                PendingRestart = pending.Length > 0 ? pending : null,
+            }
             : copy;
 
     public async IAsyncEnumerable<JobStep> StepsAsync()

@@ -14,9 +14,7 @@ internal static class DiskCheck
             var topology = Topology.Of(definition);
             var first = disk.First();
             foreach (
-                var other in disk.Where(f =>
-                    f.Identity != first.Identity && !AreTogether(topology, first.Id, f.Id)
-                )
+                var other in disk.Where(f => f.Identity != first.Identity && !AreTogether(topology, first.Id, f.Id))
             )
             {
                 if (rows.Find(other.Id) is not { } row)

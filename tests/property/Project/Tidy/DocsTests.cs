@@ -235,7 +235,11 @@ public sealed partial class DocsTests
     )]
     private static partial Regex ExampleCall();
 
-    [GeneratedRegex(@"`(\./)?drcm (?<words>[a-z][^`]*)`", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
+    [GeneratedRegex(
+        @"`(\./)?drcm (?<words>[a-z][^`]*)`",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 30_000
+    )]
     private static partial Regex InlineCall();
 
     /// <summary>Matches what is not part of the command: quoted text, comments, and everything after a pipe or a

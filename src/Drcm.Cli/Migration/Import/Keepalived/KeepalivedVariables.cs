@@ -55,6 +55,10 @@ internal static partial class KeepalivedVariables
     )]
     private static partial Regex Definition();
 
-    [GeneratedRegex(@"\$\{(?<name>\w+)\}|\$(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
+    [GeneratedRegex(
+        @"\$\{(?<name>\w+)\}|\$(?<name>\w+)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 30_000
+    )]
     private static partial Regex Use();
 }

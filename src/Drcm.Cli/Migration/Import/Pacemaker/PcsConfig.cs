@@ -238,7 +238,11 @@ internal static partial class PcsConfig
     )]
     private static partial Regex Pair();
 
-    [GeneratedRegex(@"^(?<name>[\w-]+): (?<value>\S+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 30_000)]
+    [GeneratedRegex(
+        @"^(?<name>[\w-]+): (?<value>\S+)$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 30_000
+    )]
     private static partial Regex SettingLine();
 
     [GeneratedRegex(

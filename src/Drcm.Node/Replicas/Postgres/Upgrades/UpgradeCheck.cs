@@ -101,9 +101,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         [
             archive is null ? null : $"Do this now: {archive}",
             "Take a full backup.",
-            context.Slots().Physical.IsEmpty
-                ? null
-                : "Reset each consumer of a physical slot, such as Barman.",
+            context.Slots().Physical.IsEmpty ? null : "Reset each consumer of a physical slot, such as Barman.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
         return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);

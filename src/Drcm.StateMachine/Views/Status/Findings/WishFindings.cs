@@ -83,8 +83,7 @@ internal static class WishFindings
                 HealthLevel.Good,
                 "stopped",
                 stopped,
-                $"{CountResources(stopped)} stopped by an operator: "
-                    + $"{Detailed(status, WishKind.Stop, stopped)}",
+                $"{CountResources(stopped)} stopped by an operator: " + $"{Detailed(status, WishKind.Stop, stopped)}",
                 $"drcm resource start {ShellWords.Quoted(first)} starts "
                     + $"{(stopped.Length == 1 ? "it" : "the first one")}"
             );
