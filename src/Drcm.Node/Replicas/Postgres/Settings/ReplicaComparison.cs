@@ -110,6 +110,7 @@ internal sealed class ReplicaComparison(ReplicaContext context)
                 .SequenceEqual(primaryRules.Distinct(StringComparer.Ordinal))
         )
             return "its pg_hba.conf has the lines of the primary in another order; copy that file from there";
+        // Further lines at the end are allowed, because they keep no client of the primary out.
         if (!localRules.Distinct().Take(primaryRules.Distinct().Count()).SequenceEqual(primaryRules.Distinct()))
             return "its pg_hba.conf has a further line, which may keep clients out; make it the same on all nodes";
         var settings = await ReadAlterSystemLinesAsync(localSession, cancellationToken);

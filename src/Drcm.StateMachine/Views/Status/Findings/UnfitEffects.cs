@@ -36,6 +36,7 @@ internal static class UnfitEffects
     {
         var felt = lines.OrderBy(line => line.Slots.IsEmpty).First();
         var affected = felt.Slots.IsEmpty ? "" : $" That affects {Names([.. lines.SelectMany(line => line.Slots)])}.";
+        // drcm does not know what a check without a database depends on, so it names only a possible cause.
         return felt.Database is { } database
             ? $"{lines.Key} is bad without {database}.{affected}"
             : $"Perhaps because of that, {lines.Key} is bad on {Nodes(lines)} ({felt.Why}).{affected}";
