@@ -1,7 +1,6 @@
 namespace Drcm.Cli.Migration.Import;
 
-/// <summary>What to type instead of a command of pcs, crm, patronictl or kubectl. docs/commands.md has the long
-/// table.</summary>
+/// <summary>What to type instead of a command of pcs, crm, patronictl or kubectl.</summary>
 internal static class ForeignWords
 {
     private const string Edit = "use drcm config edit";

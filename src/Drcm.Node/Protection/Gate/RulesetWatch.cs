@@ -6,6 +6,8 @@ namespace Drcm.Node.Protection.Gate;
 /// <summary>Notices that another program has changed nftables. A saved ruleset brings the gate's tables back under
 /// their names, with the addresses of that time. The kernel counts all transactions, so each one that is not the gate's
 /// shows. One thread only.</summary>
+/// <remarks>Without daemon and guard, such a ruleset unblocks an address for as long as the lease had left when it was
+/// saved. Clients may then keep the wrong host in their ARP cache.</remarks>
 internal sealed class RulesetWatch : IDisposable
 {
     private const ushort NewGeneration = (LeaseRenewal.Tables << 8) | 15;
