@@ -84,7 +84,7 @@ internal static class AlertKeys
             "",
             r => r.PasswordFile,
             (r, value) => r with { PasswordFile = value },
-            "File whose first line is the password of user.",
+            "File whose first line is the password for the mail relay.",
             "password_file=/etc/drcm/.auth/mail"
         ),
         Key(

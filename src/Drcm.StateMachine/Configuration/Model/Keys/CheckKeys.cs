@@ -28,7 +28,7 @@ internal static class CheckKeys
             2,
             c => c.Fall,
             (c, value) => c with { Fall = value },
-            "Consecutive bad looks after which the check is bad. If the checked unit or process ends, the check is bad "
+            "Failures in a row after which the check is bad. If the checked unit or process ends, the check is bad "
                 + "at once."
         ),
         Key(
@@ -37,7 +37,7 @@ internal static class CheckKeys
             2,
             c => c.Rise,
             (c, value) => c with { Rise = value },
-            "Consecutive good looks after which the check is good again."
+            "Successes in a row after which the check is good again."
         ),
         Key(
             "weight",

@@ -113,7 +113,7 @@ internal static class ClusterKeys
             new(_ => TimeSpan.FromSeconds(10), "10; 30 for two nodes without a witness"),
             d => d.Timing.InitDead,
             (d, value) => d with { Timing = d.Timing with { InitDead = value } },
-            "How long a starting cluster waits for missing nodes before their resources start on backup nodes. With "
+            "How long drcm waits for nodes that were never up before their resources start on backup nodes. With "
                 + "two nodes and no witness, a node that boots while its partner is down keeps waiting beyond this "
                 + "time, unless it was already running the cluster without its partner before the boot.",
             "initdead = 30"
