@@ -160,4 +160,7 @@ public sealed partial class ClusterLog
 
     [LoggerMessage(2005, LogLevel.Warning, "log: no connection with {Address}: {Reason}")]
     private static partial void LogRefused(ILogger logger, IPAddress address, string reason);
+
+    [LoggerMessage(2039, LogLevel.Information, "log: {Node} now elects after {Milliseconds} ms without a leader")]
+    private static partial void LogTimes(ILogger logger, string node, double milliseconds);
 }

@@ -1,6 +1,5 @@
 using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Transport;
-using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Membership;
 
@@ -42,7 +41,4 @@ public sealed partial class ClusterLog
             return NewVoter(_options.Members, null);
         }
     }
-
-    [LoggerMessage(2039, LogLevel.Information, "log: {Node} now elects after {Milliseconds} ms without a leader")]
-    private static partial void LogTimes(ILogger logger, string node, double milliseconds);
 }
