@@ -17,6 +17,9 @@ public sealed partial class DocsTests
 
     private const int AdministratorsLinesMax = 250;
 
+    /// <summary>About the size of Patroni's manual. Beyond it, rare cases crowd out the common ones.</summary>
+    private const int ManualWordsMax = 45_000;
+
     /// <summary>Texts that begin with "drcm" and are no commands: a line of a stored file, and an alert.</summary>
     private static readonly string[] NoCommands = ["promises 1", "on n2"];
 
@@ -90,6 +93,16 @@ public sealed partial class DocsTests
             File.ReadLines(Path.Combine(Root, p)).Count()
             > (Path.GetDirectoryName(p) == "docs" ? AdministratorsLinesMax : LinesMax)
         );
+
+    [Fact]
+    public void Manual_AllPages_HasFewEnoughWords()
+    {
+        var pages = Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md").Select(File.ReadAllText);
+
+        var words = pages.Sum(text => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
+
+        Assert.InRange(words, 1, ManualWordsMax);
+    }
 
     [Theory]
     [InlineData("[gone](docs/gone.md)")]
