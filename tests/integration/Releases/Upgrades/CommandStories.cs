@@ -93,6 +93,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         "config rollback",
         "drbd fence-peer",
         "node remove",
+        "postgres cancel",
         "postgres status",
     ];
 
