@@ -50,14 +50,18 @@ internal static class UnconfirmedSlots
             var lacksSome = report.Inherited < owned.DistinctBy(slot => slot.Id.Resource).Count();
             return isQuick && !hasReleased && !lacksSome ? [] : owned;
         }
-        var reported = report.Slots.ToLookup(slot => slot.Slot);
+        var reported = report.Slots.ToLookup(slot => slot.Slot.Resource);
         var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);
         return owned.Where(slot =>
-            reported[slot.Id].FirstOrDefault(own => own.Token >= slot.Token) is { } newest
+            reported[slot.Id.Resource].FirstOrDefault(own => IsAbout(own, slot)) is { } newest
                 ? newest is not { Phase: RunPhase.Started, Halt: null }
                 : knowsMore
         );
     }
+
+    /// <summary>A slot that has got another home node keeps its token, and a report may have its former name.</summary>
+    private static bool IsAbout(SlotReport report, SlotState slot) =>
+        report.Slot == slot.Id ? report.Token >= slot.Token : report.Token == slot.Token;
 
     private static bool IsExclusive(ClusterState state, SlotState slot) =>
         Topology.Of(state.Definition!).Resources.GetValueOrDefault(slot.Id.Resource)?.IsExclusive == true;
