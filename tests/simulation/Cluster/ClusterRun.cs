@@ -113,6 +113,9 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         Settled = since!.Value - healed;
         var slots = World.Truth.Slots;
         World.RunFor(CalmTime);
+        // A witness resigns 20 D after the last broken link, so an election may be under way.
+        if (World.Log.Leader is null)
+            World.RunFor(ElectionsMax);
         var moved = World
             .Truth.Slots.Values.Where(s => !slots.TryGetValue(s.Id, out var before) || before.Token != s.Token)
             .Select(s => s.Id)

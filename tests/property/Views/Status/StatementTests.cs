@@ -78,6 +78,19 @@ public sealed class StatementTests
     public void Run_DaemonRestartsAfterAnAddressWasReleased_Holds(int seed, int nodes) =>
         Holds(new ClusterOptions { Nodes = nodes, IsPair = nodes == 2 }.StoryOf((ulong)seed));
 
+    [Theory]
+    [InlineData(7, true)] // The witness resigns just before the last check.
+    [InlineData(9, false)]
+    public void Run_SeedWithTheSamplesOfTheCommandLine_Holds(int seed, bool hasDisk)
+    {
+        var story = new ClusterOptions { HasDisk = hasDisk, HasDatabase = !hasDisk }.StoryOf((ulong)seed);
+        var rules = WorldRules.All with { Statements = new StatementRules { SamplesPerSecond = 1 } };
+
+        var run = new ClusterRun(story, rules).Run(mustSettle: true);
+
+        Assert.True(run.Violation.Length == 0, run.World.Story);
+    }
+
     /// <summary>The new daemon releases first, and then reads a log in which its slots had earlier tokens.</summary>
     [Theory]
     [InlineData("wait")]
