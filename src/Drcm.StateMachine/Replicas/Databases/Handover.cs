@@ -15,13 +15,15 @@ public sealed class Handover
     /// <summary>The time within which even a busy leader has revoked the database's resource.</summary>
     private static readonly TimeSpan RevokeTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>The promotion of the primary that has stopped for the switchover.</summary>
     private Promotion? _ended;
     private TimeSpan? _stoppedAt;
 
     /// <summary>The server stays stopped, and the address stays on this node.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>The database's resource is about to be revoked, so its missing primary is no failure.</summary>
+    /// <summary>The primary has just stopped for a switchover, and the leader is about to revoke the database's
+    /// resource. Meanwhile the resource's probe reports it as active, so that the stop is no failure.</summary>
     public bool IsRecent { get; private set; }
 
     /// <summary>Takes the newest state of the log and of the server.</summary>
@@ -42,7 +44,8 @@ public sealed class Handover
         IsWaiting = now - _stoppedAt < WaitMax && database is not null && AdvancesWithoutServer(database);
     }
 
-    /// <summary>With the closed list, the commits of the next primary wait for this server.</summary>
+    /// <summary>Whether the switchover can continue while this server stays stopped. It cannot if the next primary has
+    /// the closed list of synchronous replicas: all commits then wait for this server to return.</summary>
     private bool AdvancesWithoutServer(DatabaseState database) =>
         database.Last == _ended
             ? database.Move is not null

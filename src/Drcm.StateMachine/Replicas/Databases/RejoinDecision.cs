@@ -47,7 +47,8 @@ public enum ReplaceReason
     /// <summary>The primary has removed WAL that the replica needs.</summary>
     WalRemoved,
 
-    /// <summary>An interrupted rewind or exchange has left data that do not start.</summary>
+    /// <summary>A rewind, or the swap of the data directory for a base backup, was interrupted. The data do not
+    /// start.</summary>
     Damaged,
 
     /// <summary>The data predate a restore or a forced failover, or have left the cluster's history.</summary>

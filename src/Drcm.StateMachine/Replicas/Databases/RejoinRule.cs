@@ -64,7 +64,8 @@ public static class RejoinRule
         var former = reason switch
         {
             ReplaceReason.Foreign => NoReplica,
-            // Only compared data are rewound. A rewind keeps the position to its end; an exchange forgets it first.
+            // Only compared data are rewound, and the stored WAL position stays until the rewind ends. It is cleared
+            // before a base backup is swapped in. So damaged data with a position have been compared.
             ReplaceReason.Damaged => FateOf(
                 order,
                 facts with

@@ -61,6 +61,8 @@ public static class AsideRule
             : CopyVerdict.Touched;
     }
 
+    /// <summary>Whether the push has to keep the files that it replaces: for <c>Unrecorded</c>, <c>Unsent</c> and
+    /// <c>Touched</c>.</summary>
     public static bool SetsAside(this CopyVerdict verdict) => verdict >= CopyVerdict.Unrecorded;
 
     /// <summary>The folder beside a directory that takes what the pushes under one token replace.</summary>

@@ -57,7 +57,8 @@ public sealed record CopyRecord
     /// <summary>Wall clock time in ticks after which nothing on this node should have changed a file.</summary>
     public long QuietSince { get; init; }
 
-    /// <summary>Whether the copy is known to have changes that no other node has received.</summary>
+    /// <summary>Whether the copy may have changes that no other node has received. The node then refuses a push that
+    /// cannot keep the replaced files, unless an operator forces it.</summary>
     public bool HasUnsent(CopyLineage lineage)
     {
         ArgumentNullException.ThrowIfNull(lineage);

@@ -28,8 +28,8 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 
     public static bool IsFull(string output) => Has(output, "No space left", "quota exceeded");
 
-    /// <summary>Whether a file could not be set aside. rsync leaves it in place then, and may still exit with 0.
-    /// </summary>
+    /// <summary>Whether a replaced file could not be moved to <c>--backup-dir</c>. rsync leaves it in place then, and
+    /// may still exit with 0. The push counts as failed.</summary>
     public static bool HasNotKept(string output) => Has(output, "keep_backup failed", "make_backup", "backup mkdir");
 
     /// <summary>What the receiving side could not store. The messages of rsync name the function that failed.</summary>

@@ -22,7 +22,8 @@ public sealed class DiskWatch(NodeId self, string disk)
     private int _frozenPolls;
     private int _unansweredPolls;
 
-    /// <summary>The resource was down, and has had neither a disk nor a peer since.</summary>
+    /// <summary>The resource was down, and has had neither a disk nor a peer since. Meanwhile the owner does not report
+    /// that its diskless copy misses writes.</summary>
     private bool _isComingUp;
 
     /// <summary>Version of the log at the first poll that found the writes frozen.</summary>
@@ -31,10 +32,12 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <summary>The newest complete answer of DRBD; null: the resource is not up.</summary>
     public DrbdState? Seen { get; private set; }
 
-    /// <summary>Why no node may use the copy on this host, as a clause; null: it may be used.</summary>
+    /// <summary>Why the copy on this host must not be used, as a clause; null: it may be used. <c>DiskMonitor</c>
+    /// reports the node as unfit with this reason.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>The handler is dead, and the log lets the frozen writes continue.</summary>
+    /// <summary>The fence-peer handler is dead, and the log has marked the peer as outdated since the freeze.
+    /// <c>DiskMonitor</c> then resumes the frozen writes.</summary>
     public bool MayResumeWrites { get; private set; }
 
     /// <summary>Takes the result of one poll, and returns the reports for the leader.</summary>

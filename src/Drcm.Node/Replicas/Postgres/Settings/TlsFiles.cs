@@ -19,6 +19,7 @@ internal static class TlsFiles
           and setting <> '' and current_setting('ssl')::boolean order by name
         """;
 
+    /// <summary>The permissions that PostgreSQL refuses even on a key that belongs to root.</summary>
     private const UnixFileMode OthersThanRoot =
         UnixFileMode.GroupWrite
         | UnixFileMode.GroupExecute

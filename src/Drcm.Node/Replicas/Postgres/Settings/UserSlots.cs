@@ -39,7 +39,8 @@ internal sealed class UserSlots(ReplicaContext context)
     /// <see cref="ReplicaReport.UserSlots"/>.</summary>
     public string Left { get; private set; } = "";
 
-    /// <summary>A replica: a clause about slots of the primary that it lacks; null: none is known.</summary>
+    /// <summary>On a replica: a clause about slots of the primary that it lacks, which the node reports as a problem;
+    /// null: none is known.</summary>
     public string? Lacking { get; private set; }
 
     /// <summary>Why the slots are not maintained, with the remedy; null: they are.</summary>

@@ -59,7 +59,8 @@ internal sealed class PgUpgrade(DatabaseFiles oldCluster, DatabaseFiles newClust
     /// <exception cref="DatabaseException">It has failed. Its servers may still run.</exception>
     public Task RunAsync(CancellationToken cancellationToken) => RunAsync(["-p", $"{Port}"], "", cancellationToken);
 
-    /// <summary>Ends the program, which may have outlived a daemon, and then the servers of the new version.</summary>
+    /// <summary>Kills <c>pg_upgrade</c>, which may have outlived a daemon, and then stops the servers of the new
+    /// version.</summary>
     public static async Task EndAsync(DatabaseFiles newCluster, string workFolder)
     {
         // pg_upgrade and its child processes have this working directory, except for the servers.

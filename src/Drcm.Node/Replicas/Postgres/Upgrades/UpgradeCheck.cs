@@ -147,6 +147,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         }
     }
 
+    /// <summary>Why the layout or the paths of the two clusters prevent the upgrade; null: they do not.</summary>
     private string? WhyNotPlaced()
     {
         if (TablespaceLink.In(_files.Data).Length > 0)

@@ -15,6 +15,8 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
     /// <summary>The new cluster as cm.cfg will name it.</summary>
     public string Cluster => Renamed(FormerCluster);
 
+    /// <summary>cm.cfg names the cluster as Debian does (<c>17/main</c>), not by a path. Its configuration is then
+    /// outside the data directory.</summary>
     public bool IsOfDebian => !Path.IsPathRooted(FormerCluster);
 
     public string Data => IsOfDebian ? Renamed(Former.Data) : Cluster;

@@ -46,7 +46,8 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
         WithNewClusterLockAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_disposal.Token));
 
-    /// <summary>Creates the empty cluster and runs <c>pg_upgrade --check</c>, while the database serves.</summary>
+    /// <summary>Creates the empty cluster and runs <c>pg_upgrade --check</c>, while the database serves. On the
+    /// primary, it also tests that the new version accepts the schema.</summary>
     public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal, CancellationToken cancellationToken) =>
         WithNewClusterLockAsync(async () =>
         {

@@ -49,9 +49,9 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether over half of <c>wal_keep_size</c> waits for the archive
-    /// (<see cref="ReplicaReport.IsArchiveBehind"/>). The other half is for the WAL that is written until a switchover
-    /// is done.</summary>
+    /// <summary>Whether over half of <c>wal_keep_size</c> waits for the archive. The leader then holds back a
+    /// switchover, because the replicas may no longer have all of that WAL. The other half is for the WAL that is
+    /// written until a switchover is done.</summary>
     public bool IsBehind { get; private set; }
 
     /// <summary>On a primary: updates <see cref="IsBehind"/>, and changes nothing else.</summary>

@@ -27,7 +27,8 @@ internal static partial class WalRoom
     /// start.</summary>
     private const int InodesMin = 8;
 
-    /// <summary>Why writes would fail, with the remedy; null: there is room.</summary>
+    /// <summary>The message about a disk that is nearly full, with the remedy; null: there is room. Only
+    /// <c>IsTooSmall</c> makes the server unfit.</summary>
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
 
     internal static string? WhyFull(DatabaseFiles files, Func<string, long> free) =>
@@ -37,8 +38,8 @@ internal static partial class WalRoom
             .Select(folder => WhyFull(folder, free(folder)))
             .FirstOrDefault(why => why is not null);
 
-    /// <summary>Whether a disk is too full for a server in this role. A full tablespace ends a replica. On a primary,
-    /// only the writes to it fail.</summary>
+    /// <summary>Whether a disk is so full that the server is reported as unfit to become or stay the primary.
+    /// Tablespaces count only on a replica, which a full one stops. On a primary, only the writes to it fail.</summary>
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
         IsTooSmall(
             Free(files.Wal),

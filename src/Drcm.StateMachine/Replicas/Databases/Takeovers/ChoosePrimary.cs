@@ -36,7 +36,8 @@ internal static class ChoosePrimary
         );
     }
 
-    /// <summary>Why another node than the expected one is promoted; empty: it is not.</summary>
+    /// <summary>The start of the event's reason: the last primary has lost WAL, or why the target of a switchover was
+    /// passed over. Empty: neither applies.</summary>
     private static string Preface(
         DatabaseState database,
         DatabaseView view,
@@ -66,7 +67,8 @@ internal static class ChoosePrimary
             + $"{Words.List(awaited)}, {aim}";
     }
 
-    /// <summary>The node that would be promoted if its disk had room; null: the takeover lacks no room.</summary>
+    /// <summary>The node that would be promoted if it did not have a full disk or a missing tablespace. The status
+    /// names it as the reason for the wait. Null: the takeover waits for neither.</summary>
     public static NodeId? CandidateWithFullDisk(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
@@ -120,6 +122,7 @@ internal static class ChoosePrimary
             ? SwitchoverTarget.Awaited(database, view, answers, move)
             : [];
 
+    /// <summary>The synchronous replicas with which the new primary begins.</summary>
     private static SyncList ListOf(
         DatabaseState database,
         DatabaseView view,

@@ -177,10 +177,12 @@ public sealed record DatabaseOutlook(
     /// <summary>A node outside of the last primary's site may confirm commits.</summary>
     internal bool HasOtherSite => Nodes.Any(node => !IsNeighbour(node) && !IsRemote(node));
 
+    /// <summary>Whether the node is at the last primary's site.</summary>
     internal bool IsNeighbour(NodeId node) => View.Sites.AreTogether(node, State!.Last.Node);
 
     private string NotStreamingClause => $"does not receive from {State!.Last.Node}";
 
+    /// <summary>Whether the primary reports that this replica confirms no WAL.</summary>
     internal bool IsStalled(ReplicaReport report) =>
         State is not null && View.Serving(State)?.Stalled.Contains(report.Copy) == true;
 

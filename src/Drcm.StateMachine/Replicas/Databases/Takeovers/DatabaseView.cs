@@ -24,7 +24,8 @@ public sealed record DatabaseView
     /// <summary>Nodes for which no commit waits, and which take over only if an operator chooses them.</summary>
     public ImmutableSortedSet<NodeId> Remote { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
-    /// <summary>Nodes that run, and have said for a while that they do not find their copy.</summary>
+    /// <summary>Nodes that run, and have reported for a while that they do not find their copy. A primary among them
+    /// has to be replaced, and a takeover grants them no time to answer.</summary>
     public ImmutableSortedSet<NodeId> WithoutCopy { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
     /// <summary>How many replicas have to flush a commit.</summary>
@@ -42,7 +43,8 @@ public sealed record DatabaseView
     /// <summary>How long a server has been silent when it is reported as hung; zero before feature level 5.</summary>
     public TimeSpan HangTimeout { get; init; }
 
-    /// <summary>The database is in maintenance: no takeover begins.</summary>
+    /// <summary>The database is in maintenance: no takeover begins, except for a switchover that is already
+    /// ordered.</summary>
     public bool IsMaintained { get; init; }
 
     /// <summary>In a cluster of two voters, the leader continues without its peer (rules T1 to T6 of
@@ -50,14 +52,16 @@ public sealed record DatabaseView
     public bool IsAlone { get; init; }
 
     /// <summary>The leader has watched its peer without a gap since both last voted (rule 8). A restart, a pause, and
-    /// half of D without an answer from the arbitrator are gaps.</summary>
+    /// half of D without an answer from the arbitrator are gaps. After a gap, the peer may have continued alone, so a
+    /// leader that is alone holds back its decisions (<c>DatabaseDecider.RisksSplitBrain</c>).</summary>
     public bool HasWatched { get; init; }
 
     /// <summary>Nodes of the database without which an operator has recovered the cluster, and that have not
     /// returned.</summary>
     public ImmutableSortedSet<NodeId> Lost { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
-    /// <summary>The nodes that the recovery has kept are up again.</summary>
+    /// <summary>The nodes that the recovery has kept are up again. Only then does the leader choose the copy that
+    /// continues without a lost primary.</summary>
     public bool IsRestUp { get; init; }
 
     /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
@@ -136,10 +140,11 @@ public sealed record DatabaseView
 /// <summary>A node's newest report about its replica.</summary>
 public sealed record ReportedReplica(NodeId Node, ReplicaReport Report)
 {
-    /// <summary>The node has been silent for half of D, and may be dead.</summary>
+    /// <summary>The node has been silent for half of D, and may be dead. If it is the primary, replicas that have lost
+    /// their stream stay synchronous, so that they can still take over.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>The last primary has lost flushed WAL, so its answer proves nothing about acknowledged commits (rule
-    /// 11).</summary>
+    /// <summary>This is the last primary, and it has lost flushed WAL. It is not promoted, and its WAL position proves
+    /// nothing about acknowledged commits (rule 11).</summary>
     public bool IsSetBack { get; init; }
 }

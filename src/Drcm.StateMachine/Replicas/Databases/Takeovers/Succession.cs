@@ -11,7 +11,9 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 internal static class Succession
 {
     /// <summary>Whether these replicas include one that has every acknowledged commit: the last primary, or n - k + 1
-    /// successors. After a possible split brain, the last primary and all successors are needed.</summary>
+    /// successors. Until successors are proven, the synchronous replicas since the promotion (<c>EarlySuccessors</c>)
+    /// count, if one of them has WAL of the new timeline. After a possible split brain, the last primary and all
+    /// successors are needed.</summary>
     public static bool CoversAllCommits(DatabaseState database, IEnumerable<ReportedReplica> replicas)
     {
         var successors = database.Successors.Members;
