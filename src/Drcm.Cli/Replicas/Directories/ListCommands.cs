@@ -78,6 +78,9 @@ internal static class ListCommands
         );
     }
 
+    /// <summary>Prints the answer. <c>side</c> is this node and <c>active</c> the active one, as "primary" or "backup".
+    /// rsync has to hold both lock files. <c>aside</c> is the folder on the other node that keeps replaced files, and
+    /// <c>aside_room</c> is its free space in bytes.</summary>
     private static void Print(SyncGrant grant)
     {
         Console.Out.WriteLine($"side={grant.Side}");

@@ -67,6 +67,8 @@ internal static class SyncCommand
                     Console.Out.WriteLine("There are no rows in [CM_REPLICATION].");
                 else
                     Console.Out.Write(PlainTable.Render(Table(lines)));
+                // "ended" is no success: the push was cut short, for example because the node lost the resource. The
+                // other results are "complete", "never" (no push yet) and "idle" (this node does not push now).
                 return lines.Any(l => l.Result is "failed" or "refused" or "ended")
                     ? ExitCodes.Failed
                     : ExitCodes.Success;

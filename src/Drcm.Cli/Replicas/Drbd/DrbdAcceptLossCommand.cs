@@ -30,6 +30,7 @@ internal static class DrbdAcceptLossCommand
     /// <exception cref="ControlException">The user did not confirm.</exception>
     private static void Ask(ForecastAnswer answer)
     {
+        // The forecast is a dry run. If it is refused, the real request follows without a question.
         if (!answer.Refused.IsEmpty)
             return;
         Confirmation.Ask(

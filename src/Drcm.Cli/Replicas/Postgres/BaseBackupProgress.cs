@@ -7,8 +7,9 @@ namespace Drcm.Cli.Replicas.Postgres;
 
 /// <summary>Shows the progress of the base backups after <c>drcm postgres init</c>. Polls the status until every node
 /// that answered during planning has the data.</summary>
-/// <remarks><c>IsAwaited</c> marks a synchronous replica; a remote replica never becomes one. <c>Copied</c> is the
-/// percentage of a running base backup. The cluster withdraws the initialisation if the first primary fails.</remarks>
+/// <remarks><c>IsAwaited</c> marks a synchronous replica; a remote replica never becomes one. A neighbour is a replica
+/// at the primary's site, for which commits wait only in place of those at other sites. <c>Copied</c> is the percentage
+/// of a running base backup. The cluster withdraws the initialisation if the first primary fails.</remarks>
 internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan, TextWriter output)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
@@ -51,7 +52,8 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
         }
     }
 
-    /// <summary>Whether a node is the primary, is synchronous, or streams and cannot become synchronous.</summary>
+    /// <summary>Whether the command can stop waiting for a node: it is the primary, is synchronous, or streams and is
+    /// not expected to become synchronous.</summary>
     private bool IsReady(DatabaseLine database, CopyLine replica) =>
         replica.Node == database.Primary
         || replica.IsAwaited

@@ -35,6 +35,7 @@ internal static class PostgresAcceptLossCommand
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
     private static void Ask(ForecastAnswer answer)
     {
+        // The forecast is a dry run. If it is refused, the real request follows without a question.
         if (!answer.Refused.IsEmpty)
             return;
         Confirmation.Ask(

@@ -82,6 +82,7 @@ internal static class PostgresRestoreCommand
                         "that on all nodes",
                         "look at the rows, then run the command that replaces it with --yes"
                     );
+                    // The daemon then uses the data that the operator has seen, instead of restoring again.
                     request = request with { Options = request.Options with { IsInspected = true } };
                 }
                 return await RunAsync(DatabaseJobs.UseRestored);

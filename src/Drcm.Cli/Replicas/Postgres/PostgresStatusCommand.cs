@@ -47,6 +47,7 @@ internal static class PostgresStatusCommand
         : IsKnown(status, databases) ? ExitCodes.Success
         : ExitCodes.Unavailable;
 
+    /// <summary>Whether this node can tell which nodes are primaries. If it cannot, the page omits all roles.</summary>
     private static bool IsKnown(ClusterStatus status, ImmutableArray<DatabaseLine> databases) =>
         status.Cluster.HasQuorum || databases.IsEmpty;
 

@@ -28,6 +28,6 @@ internal interface IDatabaseServers
 
     /// <summary>Gives up a replica whose data the node no longer finds, because an operator has asked for a new base
     /// backup.</summary>
-    /// <exception cref="IOException">The spool cannot be written.</exception>
+    /// <exception cref="IOException">drcm's state directory cannot be written.</exception>
     void GiveUpReplica(DatabaseDefinition row);
 }

@@ -14,6 +14,7 @@ internal interface IPrimaryWatch : IAsyncDisposable
 
     /// <summary>Records whether the deadline applies to a running server.</summary>
     /// <param name="server">The main process of a server.</param>
-    /// <param name="needsBacking">See <see cref="PrimaryDeadline.Applies"/>.</param>
+    /// <param name="needsBacking">True: the server is a primary that a failover could replace, so it needs a lease or
+    /// confirmed commits. False: the watch leaves the server alone.</param>
     void See(int server, bool needsBacking);
 }

@@ -11,18 +11,21 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <summary>The id of the server's main process; null: the server does not run.</summary>
     int? Server { get; }
 
-    /// <summary>Whether the order <see cref="StopManaging"/> is done, or nothing was ever ordered.</summary>
+    /// <summary>Whether the order <see cref="StopManaging"/> is done, or nothing was ever ordered. The removal of a
+    /// database from this node waits for that.</summary>
     bool HasStopped { get; }
 
-    /// <summary>Whether the query for the last report still waits for the server's answer.</summary>
+    /// <summary>Whether the query for the last report still waits for the server's answer. The caller then polls again
+    /// after its shortest interval.</summary>
     bool IsQueryPending { get; }
 
     /// <summary>Whether the driver was opened before the database was initialised, so that it knows the files as they
-    /// were then.</summary>
+    /// were then. After the initialisation, the caller replaces such a driver with a new one.</summary>
     bool IsOpenedBeforeInit { get; }
 
     /// <summary>Whether initialisation is under way: orders have changed a server that ran without drcm, and the server
-    /// has neither served as primary nor followed one since.</summary>
+    /// has neither served as primary nor followed one since. If the log withdraws the initialisation meanwhile, the
+    /// caller opens a new driver.</summary>
     bool IsInitUnderWay { get; }
 
     /// <summary>Whether the data directory holds an unrelated database. The driver leaves that database alone, and the
@@ -32,7 +35,8 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <summary>Maintenance mode: the server and its files are left to the administrator.</summary>
     bool IsMaintained { get; set; }
 
-    /// <summary>Whether the data directory may have moved since the driver was opened.</summary>
+    /// <summary>Whether the data directory may have moved since the driver was opened. If so, the caller opens a new
+    /// driver when maintenance ends.</summary>
     bool MayHaveMoved { get; }
 
     /// <summary>All known problems of the replica, the most urgent first. Asks neither server nor disk.</summary>

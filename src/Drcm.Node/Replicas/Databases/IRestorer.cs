@@ -15,7 +15,8 @@ internal interface IRestorer
     /// <summary>The test of a restore, which has a folder of its own.</summary>
     IRehearsal Rehearsal { get; }
 
-    /// <summary>Whether <see cref="OwnFolder"/> has a complete restore to that goal.</summary>
+    /// <summary>Whether <see cref="OwnFolder"/> has a complete restore to that goal. The job then uses those data
+    /// instead of restoring again.</summary>
     bool HasRestored(RestoreGoal goal);
 
     /// <summary>Chooses the backup, and checks that there is room for it. Changes nothing.</summary>

@@ -14,8 +14,9 @@ internal sealed class LastingProblem(TimeProvider time)
     /// replaces another only when it has lasted itself, and differs in more than digits.</summary>
     public string? Text { get; private set; }
 
-    /// <summary>Whether there has been a problem for twice the timeout. Its cause may be repaired by now, with the
-    /// retry that would show this still under way.</summary>
+    /// <summary>Whether there has been a problem for twice the timeout. Its cause may have been repaired since the last
+    /// retry. A start of the primary (<c>PrimaryWork</c>) therefore gives an old problem one more timeout to clear,
+    /// whereas a recent problem fails the start at once.</summary>
     public bool IsOld => Text is not null && time.GetElapsedTime(_fineAt) >= 2 * Timeout;
 
     /// <summary>Records the problem that a poll has found, or null for none.</summary>

@@ -59,7 +59,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <param name="onChanged">Called when <see cref="Report"/> or <see cref="Unfit"/> has changed.</param>
     /// <param name="onNewServer">Receives the process id of each newly seen server.</param>
     /// <param name="former">Completes when the instance from before a major upgrade has ended. The loop waits for that,
-    /// because both use the same files in the spool.</param>
+    /// because both use the same files in drcm's state directory.</param>
     /// <param name="watch">Null: a primary runs on without a lease.</param>
     public LocalReplica(
         NodeId self,
@@ -95,14 +95,15 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <summary>Completes when the control loop has ended; faults on a bug.</summary>
     public Task Ended => _controlLoop;
 
-    /// <summary>The server's state at the last poll; null: there was no poll yet, or this node cannot find the
-    /// database.</summary>
+    /// <summary>The server's state at the last poll; null: there was no poll yet, this node cannot find the database,
+    /// or its data directory holds an unrelated one.</summary>
     public ReplicaReport? Report { get; private set; }
 
     /// <summary>Why the server does not do what the log orders, with the remedy; null: no problem has lasted.</summary>
     public string? Problem => _orderProblem.Text;
 
-    /// <inheritdoc cref="LastingProblem.IsOld"/>
+    /// <summary>Whether <c>Problem</c> is so old that its cause may have been repaired. A start of the primary then
+    /// waits a few seconds for it to clear, instead of failing at once.</summary>
     public bool IsProblemOld => _orderProblem.IsOld;
 
     /// <summary>The problems that have lasted, as the leader receives them: at most one text per subject.</summary>
@@ -127,7 +128,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         && database.Last.Node == _self
         && report.Used == database.Last.At;
 
-    /// <summary>Whether the log has promoted another node, or is about to.</summary>
+    /// <summary>Whether the log has promoted another node, or is about to. A start of the primary's resource on this
+    /// node then fails at once.</summary>
     public bool IsPassedOver => _database is { } database && database.PrimaryNode != _self;
 
     /// <summary>Whether the log has ordered a switchover away from this primary. Then the exit of its server is no
@@ -136,7 +138,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         _handover.IsRecent
         || (_database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self);
 
-    /// <summary>An operator wants the servers of the database stopped.</summary>
+    /// <summary>Whether an operator wants the database's servers stopped. Restarts, reloads and new base backups are
+    /// then refused, and a primary stops with its resource.</summary>
     public bool IsStopWanted
     {
         get => _isStopWanted;
@@ -224,13 +227,13 @@ internal sealed class LocalReplica : IAsyncDisposable
     private IReplicaDriver OpenedDriver =>
         _driver ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
 
-    /// <summary>See <see cref="IReplicaDriver.HasOtherDatabase"/>.</summary>
+    /// <summary>Whether the data directory holds an unrelated database. The node then reports no replica.</summary>
     public bool HasOtherDatabase => _driver?.HasOtherDatabase == true;
 
-    /// <summary>See <see cref="IReplicaDriver.Settings"/>.</summary>
+    /// <summary>The state of the server's settings. It shows a reload at once, unlike <c>Report</c>.</summary>
     public ReplicaSettings Settings => _driver?.Settings ?? ReplicaSettings.None;
 
-    /// <summary>See <see cref="IReplicaDriver.FlushAsync"/>.</summary>
+    /// <summary>Runs a checkpoint, so that the server's next stop is short.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => ActiveDriver().FlushAsync(cancellationToken);
 
     /// <summary>Replaces a replica's data with a new base backup. Returns when the replica receives WAL.</summary>
@@ -393,6 +396,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         if (_isLogReplaced)
             driver.ForgetOrder();
         _isLogReplaced = false;
+        // In a switchover, the stopped primary briefly gets no order (the handover). Its node still has the floating
+        // address, and as a replica the server would accept the clients of that address.
         _handover.See(_database, report, IsResourceStarted, Time.GetElapsedTime(0));
         if (_handover.IsWaiting || _database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
             return;

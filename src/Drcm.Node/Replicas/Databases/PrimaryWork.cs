@@ -26,9 +26,9 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
         return Probe();
     }
 
-    /// <summary>Starts or stops the resource. A start waits for the promotion. A stop waits for the server only if an
-    /// operator stops the database. That is safe: an old primary acknowledges no commit that the next one
-    /// lacks.</summary>
+    /// <summary>Starts or stops the resource. A start waits for the promotion. The start fails if the server has a
+    /// lasting problem, or if another node is promoted. A stop waits for the server only if an operator stops the
+    /// database. That is safe: an old primary acknowledges no commit that the next one lacks.</summary>
     public override async Task<WorkStep> ActAsync(
         ScriptAction action,
         LogIndex token,

@@ -56,21 +56,23 @@ internal enum ProblemEffects
     /// <summary>The next promotion may fail, because a recent one has.</summary>
     PromotionAtRisk = 1 << 4,
 
-    /// <summary>The server runs without the newest settings of cm.cfg.</summary>
+    /// <summary>The server runs without the newest settings of cm.cfg. A restart command reports that as its
+    /// failure.</summary>
     KeepsFormerSettings = 1 << 5,
 
-    /// <summary>Some commits do not wait for a replica.</summary>
+    /// <summary>Some commits do not wait for a replica. The status warns that a failover may lose them.</summary>
     AsynchronousCommits = 1 << 6,
 
-    /// <summary>A reload applies nothing, so drcm cannot change the server's settings.</summary>
+    /// <summary>A reload applies nothing, so drcm cannot change the server's settings. Such a replica cannot stop
+    /// receiving WAL for a failover, and is no switchover target.</summary>
     IgnoresReloads = 1 << 7,
 
-    /// <summary>The server refuses drcm a new session.</summary>
+    /// <summary>The server refuses drcm a new session. The leader treats this like <c>IgnoresReloads</c>.</summary>
     RefusesLogins = 1 << 8,
 
-    /// <summary>No replica could connect to the server.</summary>
+    /// <summary>No replica could connect to the server. A failover prefers another replica with the same WAL.</summary>
     RefusesReplicas = 1 << 9,
 
-    /// <summary>The server does not start.</summary>
+    /// <summary>The server does not start. The leader gives up a switchover to it.</summary>
     FailsToStart = 1 << 10,
 }

@@ -10,11 +10,13 @@ namespace Drcm.Node.Replicas.Databases;
 /// switchover hooks. These are the administrator's commands <c>before_move</c> and <c>after_move</c>, which typically
 /// pause a connection pooler and resume it once the new primary is reachable.</summary>
 /// <param name="Row">The database's current configuration.</param>
-/// <param name="Last">The newest promotion.</param>
-/// <param name="IsReachable">The database and the addresses of its group have started on the promoted node.</param>
+/// <param name="Last">The newest promotion, the log entry that makes a node the primary.</param>
+/// <param name="IsReachable">The database and the addresses of its group have started on the promoted node.
+/// <c>after_move</c> waits for that, up to a timeout.</param>
 internal sealed record SwitchoverFacts(DatabaseDefinition Row, Promotion Last, bool IsReachable, bool IsMaintained)
 {
-    /// <summary>A job, such as an upgrade, has stopped the database, and will start it again.</summary>
+    /// <summary>A job, such as an upgrade, has stopped the database, and will start it again. Paused clients stay
+    /// paused meanwhile: the wait of <c>after_move</c> for a primary does not time out.</summary>
     public bool IsStoppedByJob { get; init; }
 
     /// <returns>Null: the database is not initialised, or is no longer configured.</returns>

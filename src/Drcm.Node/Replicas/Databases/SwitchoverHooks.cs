@@ -8,7 +8,8 @@ namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>Runs the switchover hooks <c>before_move</c> and <c>after_move</c> of one database on this node, one at a
 /// time. They typically pause and resume a connection pooler. Nothing is stored: each primary runs <c>after_move</c>
-/// once, because an earlier daemon may have run <c>before_move</c>. Thread-safe.</summary>
+/// once, because an earlier daemon may have run <c>before_move</c>. A promotion is the log entry that makes a node the
+/// primary. Thread-safe.</summary>
 /// <param name="notice">Receives what an administrator should know.</param>
 internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<string> notice) : IAsyncDisposable
 {
@@ -231,7 +232,8 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
         /// ran.</summary>
         public string FallbackCommand { get; init; } = "";
 
-        /// <summary>A promotion whose server has stopped, although the log may not say so yet.</summary>
+        /// <summary>A promotion whose server has stopped, although the log may not say so yet. <c>after_move</c> waits
+        /// for the primary of a later promotion.</summary>
         public Promotion? StoppedPromotion { get; init; }
 
         /// <summary>Time until the next try; null: none has failed.</summary>

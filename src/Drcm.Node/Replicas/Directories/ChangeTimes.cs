@@ -9,7 +9,8 @@ namespace Drcm.Node.Replicas.Directories;
 /// <summary>Reads the change times (ctime) of the files in a tree, to detect local changes since the last push. Names
 /// are read as bytes, because .NET cannot open a file whose name is not UTF-8.</summary>
 /// <remarks>A push is an rsync run from the active node. Its receiver uses this check to decide whether the files that
-/// rsync replaces have to be kept.</remarks>
+/// rsync replaces have to be kept. The active node uses it to detect changes before its resource starts, and after that
+/// resource has stopped.</remarks>
 internal static unsafe class ChangeTimes
 {
     /// <summary>Timeout for reading a tree: half of the time that the pushing node waits for an answer.</summary>

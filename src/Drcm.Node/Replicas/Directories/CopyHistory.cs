@@ -22,7 +22,8 @@ internal sealed class CopyHistory(string spoolDir)
     private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
-    /// <summary>The lists that <see cref="CheckBeforeStart"/> has read since their last push or owner.</summary>
+    /// <summary>The lists that <see cref="CheckBeforeStart"/> has read since their last push or owner. <c>Writing</c>
+    /// skips its own check for them, which would count the new owner's writes as changes.</summary>
     private readonly HashSet<CopyName> _checked = [];
 
     /// <summary>The records of the pushes that each directory has had.</summary>

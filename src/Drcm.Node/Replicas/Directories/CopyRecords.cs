@@ -53,7 +53,8 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
     public IEnumerable<(string Directory, CopyRecord Record)> All(CopyName name) => RecordFilesOf(name).Select(Read);
 
     /// <summary>Whether the newest complete push of the row or list has left a record of each directory. Releases
-    /// before feature level 5 leave only the lineage.</summary>
+    /// before feature level 5 leave only the list of tokens in <c>CopyHistory</c>. If this is true, the receiver does
+    /// not assume that such a release has pushed a directory without a record.</summary>
     public bool AreComplete(CopyName name) => File.Exists(Path.Combine(folder, CompleteMarkerOf(name)));
 
     public void MarkComplete(CopyName name)
@@ -94,7 +95,8 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         }
     }
 
-    /// <summary>Records which directories of the owner are missing or empty, and so are not pushed now.</summary>
+    /// <summary>Clears the lower bound of each directory that is missing or empty. Its files may now exist only on
+    /// other nodes, so a later push from here has to set them aside there.</summary>
     public void NoteMissing(CopyName name)
     {
         foreach (var (directory, _) in All(name))
@@ -129,7 +131,8 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
         Change(place, record => record.Stopping(token, facts, NewName()));
     }
 
-    /// <summary>Whether files may have changed since <see cref="Stopping"/>.</summary>
+    /// <summary>Whether files may have changed since <see cref="Stopping"/>. The receiver of the push then raises its
+    /// upper bound, so that a push from a node without those changes sets the files aside.</summary>
     public bool HasLateWrites(CopyPlace place) =>
         Of(place)?.MayPushLateWrites(at => ChangeTimes.IsQuietSince(place.Directory, at, TakeoverWalkTimeout)) != false;
 

@@ -49,8 +49,8 @@ internal static partial class DirectoryInspector
                 && !Directory.EnumerateFileSystemEntries(entry).Any()
             );
 
-    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be set aside by a
-    /// rename.</summary>
+    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be set aside by a rename, so
+    /// the push first checks that there is room to copy them.</summary>
     public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;
 
     /// <summary>The directory's device and the mounts below it. Opens nothing there, so it blocks no unmount.</summary>
@@ -58,7 +58,8 @@ internal static partial class DirectoryInspector
         $"{FileFacts.Of(directory)?.Device} "
         + $"{string.Join(' ', MountsBelow(directory).Select(m => (m.Point, m.Device)))}";
 
-    /// <summary>Whether all files below the directory are on one device. Each subvolume of btrfs has its own.</summary>
+    /// <summary>Whether all files below the directory are on one device. Each subvolume of btrfs has its own. If this
+    /// is true, the push is told not to delete on a file system that is mounted later.</summary>
     public static bool IsOneFilesystem(string directory) =>
         MountsBelow(directory).Length == 0 && new DriveInfo(directory).DriveFormat != "btrfs";
 

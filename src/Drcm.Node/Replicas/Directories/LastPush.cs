@@ -13,5 +13,6 @@ internal sealed class LastPush(LogIndex token)
     /// <summary>Resources that have stopped and wait for the last push before they start elsewhere.</summary>
     public ConcurrentDictionary<ResourceId, bool> Stopped { get; } = new();
 
+    /// <summary>The push, which the first stopped resource starts; null: it has not started yet.</summary>
     public Task? Running { get; set; }
 }

@@ -10,13 +10,13 @@ internal sealed class PushMountWatch(PushGates gates)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The sender of a failed push does not report its end.</summary>
+    /// <summary>The longest time that a push is watched. The sender of a failed push does not report its end.</summary>
     private static readonly TimeSpan WatchTimeMax = TimeSpan.FromHours(1);
 
     /// <summary>The end of the present watch of each row or list.</summary>
     private readonly ConcurrentDictionary<CopyName, TimeSpan> _until = new();
 
-    /// <param name="mounts">What <see cref="MountsOf"/> returned before the push was judged.</param>
+    /// <param name="mounts">What <see cref="MountsOf"/> returned before the push was allowed.</param>
     public void Begin(CopyPlace place, string mounts) => _ = WatchAsync(place, mounts);
 
     public void End(CopyName name) => _until.TryRemove(name, out _);

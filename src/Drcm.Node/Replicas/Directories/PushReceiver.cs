@@ -49,7 +49,8 @@ internal sealed class PushReceiver
         Call.Serve(peers, AnswerOrRefuseAsync, why => Refusal(why));
     }
 
-    /// <summary>The lists that scripts have pushed to this node since its daemon started.</summary>
+    /// <summary>The lists that scripts have pushed to this node since its daemon started. Before a resource of such a
+    /// list starts here, <c>Replicator</c> checks its directories for local changes.</summary>
     public ConcurrentDictionary<CopyName, NodePair> Lists { get; } = new();
 
     /// <summary>Sends a request to another node. An unreachable node or an invalid answer yields a refusal, not an

@@ -7,13 +7,15 @@ internal enum PushOutcome
     /// <summary>The other node has a complete copy, and has recorded that.</summary>
     Complete,
 
-    /// <summary>One of the two nodes refused the push. Nothing was changed on the other node.</summary>
+    /// <summary>One of the two nodes refused the push. Nothing was changed on the other node. The push is retried
+    /// within seconds.</summary>
     Refused,
 
-    /// <summary>The push began, but did not complete.</summary>
+    /// <summary>The push began, but did not complete. It is repeated at the normal interval.</summary>
     Failed,
 
-    /// <summary>The right to push ended before the push did.</summary>
+    /// <summary>The push was cancelled, for example because the node lost its lease or the resource, or a handover ran
+    /// out of time. <c>drcm sync</c> counts it as a failure, but the cluster log does not record it.</summary>
     Ended,
 }
 
@@ -33,7 +35,8 @@ internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome
 /// <param name="Limit">A timeout shorter than the directory's in cm.cfg; null: that one.</param>
 /// <param name="IsDryRun">Nothing is changed.</param>
 /// <param name="IsOverwriting">Replaces changes that only the other node has; they are set aside.</param>
-/// <param name="IsHandover">This is the last push before an orderly handover.</param>
+/// <param name="IsHandover">This is the last push before a planned move. Its result is reported to the cluster log even
+/// if it repeats the previous one.</param>
 internal sealed record PushOptions(
     TimeSpan? Limit = null,
     bool IsDryRun = false,

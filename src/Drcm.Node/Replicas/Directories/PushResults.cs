@@ -36,8 +36,8 @@ internal sealed class PushResults
     /// <summary>Records the result of a push.</summary>
     /// <param name="epoch">Changes each time the receiving node comes up.</param>
     /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or
-    /// since the other node came up; a failure with a new reason; a new warning; and the last one of a
-    /// handover.</returns>
+    /// since the other node came up; a failure with a new reason; a new warning; and the last one of a handover. A
+    /// cancelled push (<c>Ended</c>) is never reported.</returns>
     public bool Add(ReplicationDefinition row, PushResult result, PushOptions options, LogIndex epoch)
     {
         var key = (row.Name, result.To);

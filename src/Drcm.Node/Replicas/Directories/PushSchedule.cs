@@ -10,8 +10,8 @@ namespace Drcm.Node.Replicas.Directories;
 /// (<c>token</c>) is new, or the target has come up again (<c>epoch</c>). Thread-safe.</summary>
 internal sealed class PushSchedule
 {
-    /// <summary>Delay before a refused push is retried. Such a push transferred nothing, so an early retry costs
-    /// little.</summary>
+    /// <summary>Delay before a push is retried if it was refused, or if its result did not reach the cluster
+    /// log.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<NodeId, Attempt> _lastAttempts = new();

@@ -21,8 +21,8 @@ internal sealed class Pusher(
     TimeProvider time
 )
 {
-    /// <param name="cancellationToken">Cancelled: this node may not push any longer, and rsync is killed at
-    /// once.</param>
+    /// <param name="cancellationToken">Cancelled: this node may not push any longer, or a handover has run out of time.
+    /// rsync is killed at once.</param>
     public async Task<PushResult> RunAsync(
         ReplicationDefinition row,
         NodeDefinition to,

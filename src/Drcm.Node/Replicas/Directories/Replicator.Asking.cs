@@ -45,7 +45,8 @@ internal sealed partial class Replicator
         }
     }
 
-    /// <summary>A finding for each row that this node owns, and whose newest push to some node has failed.</summary>
+    /// <summary>A finding for each row that this node owns, and whose newest push to some node has failed or was
+    /// refused.</summary>
     public IEnumerable<UnfitReport> Failures(ClusterState state) =>
         from row in state.Level < FeatureLevel.Fifth ? [] : state.Definition?.Replications ?? []
         let token = ActiveSide.OfResource(state, row.Follows).Token

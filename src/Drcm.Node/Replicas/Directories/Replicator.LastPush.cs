@@ -19,8 +19,8 @@ internal sealed partial class Replicator
     /// row.</summary>
     private static readonly TimeSpan LastPushTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Time for all resources that move to stop. A stop may first wait five seconds for later kinds. A
-    /// resource that takes longer is pushed while it stops.</summary>
+    /// <summary>Time for all resources that move to stop. A stop may first wait five seconds for resources of the kinds
+    /// that start after it. A resource that takes longer is pushed while it stops.</summary>
     private static readonly TimeSpan StopsTimeout = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan StopsPollInterval = TimeSpan.FromMilliseconds(50);

@@ -85,6 +85,7 @@ internal sealed partial class Replicator
     private static IEnumerable<ReplicationDefinition> Rows(ClusterState state, ActionRequest request) =>
         (state.Definition?.Replications ?? []).Where(r => r.Follows == request.Resource.Id);
 
+    /// <summary>Whether the cluster log has ordered the resource's owner to stop it and give it up.</summary>
     private static bool IsRevoked(ClusterState state, ResourceId resource) =>
         state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Revoked);
 }

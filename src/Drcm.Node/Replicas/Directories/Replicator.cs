@@ -150,7 +150,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         var schedule = _schedules.GetOrAdd(row.Name, _ => new PushSchedule());
         if (!IsStarted(state, row.Follows))
         {
-            // No push looks at the directory now, and this is when people work on it.
+            // No push checks the directory while the resource is not started, and an administrator may empty it then.
             BestEffort.Do(() => _history.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
             return;
         }

@@ -63,14 +63,17 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     public void Release(string disk) => _reserved.TryRemove(disk, out _);
 
-    /// <summary>Whether a file system of this node is on the resource, or has been.</summary>
+    /// <summary>Whether a file system of this node is on the resource, or has been. <c>OutdatedMark</c> leaves all
+    /// other resources alone.</summary>
     public bool Watches(string disk)
     {
         lock (_watches)
             return _watches.ContainsKey(disk);
     }
 
-    /// <summary>Whether this host was primary at the last check, and not only for a command.</summary>
+    /// <summary>Whether this host was primary at the last check, and not only for a command. If the host may not write,
+    /// a primary's fence-peer handler keeps retrying. Any other host is refused at once, so that its promotion
+    /// fails.</summary>
     public bool WasPrimary(string disk)
     {
         lock (_watches)
