@@ -74,7 +74,7 @@ internal sealed class OrderRunner
         }
         if (order is not StopManaging)
             await _followOrders.OtherDatabase.RefuseWithoutConsentAsync(order, cancellationToken);
-        // The data of a stopped server may have been exchanged, so they have to be compared again.
+        // Somebody may have replaced the data of a stopped server, so they are compared with the primary's again.
         if (_postgres.Server.Running is { } server)
             await PrepareRunningServerAsync(server);
         else

@@ -89,6 +89,8 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>Called when the next report will tell something new.</summary>
     public Action? Progressed { get; init; }
 
+    /// <summary>The driver was opened before <c>drcm postgres init</c>. The caller opens a new one after that command,
+    /// because the port may have changed.</summary>
     public bool IsOpenedBeforeInit { get; init; }
 
     public IRestorer Restorer => new Restorer(_context);
@@ -97,8 +99,9 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public DatabaseFiles Files => _context.Files;
 
-    /// <summary>Whether the data directory may be elsewhere by now: no server runs, or the path has become a link. A
-    /// running server is also found through a new link.</summary>
+    /// <summary>Whether the data directory may be elsewhere by now: no server runs, or the path has become a link. If
+    /// so at the end of maintenance, the caller opens a new driver, which searches for the files again. A running
+    /// server alone proves nothing, because it is also found through a new link.</summary>
     public bool MayHaveMoved => Server is null || FileFacts.RealPath(Files.Data) != Files.Data;
 
     public int? Server => _server.Running?.Id;
@@ -184,6 +187,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _ = await (await checkpointSession.GetAsync(cancellationToken)).AskAsync("checkpoint", cancellationToken);
     }
 
+    /// <summary>Requests a base backup for <c>drcm postgres reinit</c>. The result is why it failed, or null.</summary>
     public Task<string?> ReplaceAsync()
     {
         var replaced = _orderWork.RequestReinitAsync();

@@ -49,7 +49,8 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         };
     }
 
-    /// <summary>Receives the nickname of a database, see <see cref="GiveUpReplica"/>.</summary>
+    /// <summary>Receives the nickname of a database whose data have vanished. It deletes the replica's stored state, so
+    /// that the node may take a base backup.</summary>
     public Action<string> GivesUp { get; init; } = _ => { };
 
     public void GiveUpReplica(DatabaseDefinition row) => GivesUp(row.Id.Nickname);

@@ -51,6 +51,9 @@ internal sealed class PrimaryWatch : IPrimaryWatch
         }
     }
 
+    /// <summary>Lists a server's main process in the table and watches it, or frees its place if it needs no backing. A
+    /// primary needs none in maintenance or without synchronous replicas, because no node takes over by itself
+    /// then.</summary>
     public void See(int server, bool needsBacking)
     {
         lock (_lock)

@@ -45,8 +45,8 @@ internal sealed class ReplicaContexts(
     /// <summary>Tracks replaced data, which stay for some days or until an operator removes them.</summary>
     public DataSafety Safety { get; init; } = new(spool);
 
-    /// <summary>Whether the database was initialised on another node, so that this node needs no data of its own, and
-    /// is not in maintenance.</summary>
+    /// <summary>Whether this node gets its data by a base backup: another node was promoted last, and the database is
+    /// not in maintenance here. Only then does drcm create a missing PostgreSQL cluster.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
     /// <inheritdoc cref="ReplicaContext.IsDown"/>

@@ -8,7 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <c>listen_addresses</c> against these, because PostgreSQL could otherwise refuse clients after a failover. A slot
 /// here is a cluster resource, and its unit is the group that moves with it.</summary>
 /// <param name="IsCertain">Clients certainly use the address for this database: no service, application or other
-/// database runs with it.</param>
+/// database runs with it. Only then is its absence from <c>listen_addresses</c> reported as a problem.</param>
 internal sealed record ClientAddress(string Address, bool IsCertain)
 {
     public static ImmutableArray<ClientAddress> Of(ClusterDefinition definition, ResourceId database)

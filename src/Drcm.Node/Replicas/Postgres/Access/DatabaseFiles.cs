@@ -54,7 +54,8 @@ internal sealed record DatabaseFiles(
     /// it.</summary>
     public string BackupLabel => Path.Combine(Data, "backup_label");
 
-    /// <summary>The file that marks a cluster which drcm has created, and nobody has configured.</summary>
+    /// <summary>The file that marks a cluster which drcm has created, and nobody has configured. A base backup also
+    /// replaces the settings in such a data directory, instead of keeping them.</summary>
     public string Untouched => Path.Combine(Data, "drcm.untouched");
 
     public string Wal => Path.Combine(Data, "pg_wal");

@@ -15,7 +15,7 @@ internal sealed class MaintenanceHold
     }
 
     /// <summary>Whether a start is allowed despite maintenance: drcm has stopped the server itself, or an operator has
-    /// asked for a restart.</summary>
+    /// asked for a restart. Such a stop does not count as a crash. The next start clears the flag.</summary>
     public bool MayStart
     {
         get => _mayStart;

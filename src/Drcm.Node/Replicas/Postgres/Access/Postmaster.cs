@@ -24,8 +24,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>The server accepts sessions, and has not been told to stop.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>The server is a replica with <c>hot_standby = off</c>: it accepts sessions only after a
-    /// promotion.</summary>
+    /// <summary>The server is a replica with <c>hot_standby = off</c>, as a takeover may start it. It accepts sessions
+    /// only after a promotion, so drcm restarts it before it follows a primary.</summary>
     public bool IsHotStandbyOff { get; init; }
 
     /// <summary>The server has been told to stop. Its shutdown checkpoint can take minutes.</summary>
@@ -88,7 +88,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     public static string FileOf(DatabaseFiles files) => Path.Combine(files.Data, "postmaster.pid");
 
-    /// <summary>Whether the postmaster is a zombie: it has exited, but still has its process id.</summary>
+    /// <summary>Whether the postmaster is a zombie: it has exited, but still has its process id. drcm waits until it is
+    /// gone before it removes <c>postmaster.pid</c>.</summary>
     public static bool IsUnreaped(DatabaseFiles files) =>
         int.TryParse(files.Owner.TextOf(FileOf(files)).Split('\n')[0], out var id)
         && ProcessStat.Of(id) is { IsAlive: false };

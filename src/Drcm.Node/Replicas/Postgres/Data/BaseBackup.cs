@@ -6,8 +6,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Takes a base backup of the primary into a new directory, then swaps it with the data directory. The former
-/// data stay at least until <see cref="RemoveOld"/>.</summary>
+/// <summary>Takes a base backup of the primary into a new directory, then exchanges it with the data directory: the two
+/// folders swap their names. The former data stay at least until <see cref="RemoveOld"/>.</summary>
 internal sealed partial class BaseBackup(ReplicaContext context)
 {
     /// <summary>Start of the suffix of a folder that receives a base backup.</summary>

@@ -19,7 +19,8 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>The path is from a file that the account of PostgreSQL can write.</summary>
+    /// <summary>The path is not Debian's default, and is from a file that the account of PostgreSQL can write. So root
+    /// does not create that folder or give it to the account, which could have named any path.</summary>
     private bool IsChosenByAccount { get; init; }
 
     /// <summary>What is missing, for messages.</summary>

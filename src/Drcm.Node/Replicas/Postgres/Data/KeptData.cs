@@ -176,6 +176,7 @@ internal static partial class KeptData
     )]
     private static partial Regex FormerDataSuffix();
 
+    /// <summary>Matches the names that a folder has during and after its swap with the data directory.</summary>
     [GeneratedRegex(
         @"\.(replaced|copy)-\d{8}-\d{6}(-\d+)?(\.away)?$",
         RegexOptions.ExplicitCapture,

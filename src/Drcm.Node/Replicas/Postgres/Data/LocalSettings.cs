@@ -12,7 +12,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 
     private readonly UserFiles _userFiles = new(files);
 
-    /// <summary>A replacement of the data has begun and not ended.</summary>
+    /// <summary>A rewind or a replacement of the data has begun and not ended. If no server runs, the data count as
+    /// damaged, and need a base backup.</summary>
     public bool AreSaved => Directory.Exists(SavedIn(Folder)) || IsInterruptedAtFormat3;
 
     /// <summary>The folder for the saved files: the recorded one, if there is one. The administrator may have moved the
@@ -88,7 +89,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
         folders.Remove(f => f.Path == folder || f.Path == work);
     }
 
-    /// <summary>The folder has saved files, so it is needed although no work is under way.</summary>
+    /// <summary>Whether the folder has saved files that are not back yet. The cleanup of working folders skips
+    /// it.</summary>
     public static bool IsNeeded(OwnFolder folder) =>
         folder.Path.EndsWith($".{Ending}", StringComparison.Ordinal) && Directory.Exists(SavedIn(folder.Path));
 

@@ -15,7 +15,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 {
     private readonly Lock _lock = new();
 
-    /// <summary>Where the links of the present data lead. Somebody may have copied kept data back.</summary>
+    /// <summary>Where the links of the present data lead. A folder that contains such a target is not deleted, because
+    /// somebody may have copied kept data back.</summary>
     public Func<IEnumerable<string>> Linked { get; init; } = () => [];
 
     /// <summary>The recorded folders that are still there, the oldest first.</summary>
@@ -127,7 +128,8 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     public bool IsThere =>
         FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
-    /// <summary>Whether the folder has data of a database; false: it is only a working folder.</summary>
+    /// <summary>Whether the folder has data of a database, so that its deletion is reported; false: it is only a
+    /// working folder.</summary>
     public bool HasFormerData =>
         Until is not null
         || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);

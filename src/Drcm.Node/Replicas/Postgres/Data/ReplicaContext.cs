@@ -40,6 +40,7 @@ internal sealed record ReplicaContext(
         init;
     }
 
+    /// <summary>An operator's stored consent to replace an unrelated database in the data directory.</summary>
     public Agreement Agreement => new(StateFile.Path, Time);
 
     /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
@@ -81,7 +82,8 @@ internal sealed record ReplicaContext(
 
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
 
-    /// <summary>No other node is listed for the database.</summary>
+    /// <summary>No other node is listed for the database. The primary then tries new settings itself, instead of
+    /// waiting for a replica to try them first.</summary>
     public Func<bool> IsOnlyReplica { get; init; } = () => true;
 
     /// <summary>The distribution's systemd unit. See <see cref="DistributionUnit.Of(string)"/>.</summary>
@@ -100,14 +102,15 @@ internal sealed record ReplicaContext(
     /// <summary>What the nodes report about their replicas.</summary>
     public Func<Task<ReplicaReport[]>> ReplicaReports { get; init; } = () => Task.FromResult<ReplicaReport[]>([]);
 
-    /// <summary>The log has withdrawn <c>drcm postgres init</c>, or would do so if this node gave up
+    /// <summary>Whether this node may stop retrying a failed first start as a primary. That is so if the cluster log
+    /// has withdrawn <c>drcm postgres init</c>, or would then do so
     /// (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
     public Func<bool> MayGiveUp { get; init; } = () => false;
 
-    /// <summary>How long the first start as a primary may keep failing.</summary>
+    /// <summary>How long the first start as a primary may keep failing before the node gives it up.</summary>
     public TimeSpan BeginTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long PostgreSQL may do no work before its first promotion has ended.</summary>
+    /// <summary>How long PostgreSQL may do no work during its first promotion before drcm stops it as hung.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Time without an answer after which the server counts as hung, and a replica as stalled.</summary>

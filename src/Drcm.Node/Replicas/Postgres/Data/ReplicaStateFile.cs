@@ -20,19 +20,21 @@ internal sealed record StoredReplica(string Name, LogIndex UsedPromotion, WalEnd
     /// <summary>The value of <see cref="Loss"/> for a stray copy.</summary>
     public const string Stray = "stray";
 
-    /// <summary>drcm has asked the server to become a primary, and has not put <c>standby.signal</c> back
-    /// since.</summary>
+    /// <summary>drcm has asked the server to become a primary, and has not put <c>standby.signal</c> back since. So the
+    /// missing file is no sign of a promotion by hand. The server may be a primary, and drcm stops it before it uses it
+    /// as a replica.</summary>
     public bool IsPromoting { get; init; }
 
-    /// <summary>Somebody has run the data as a primary, so commits that only this copy has may have been
-    /// acknowledged.</summary>
+    /// <summary>Somebody has run the data as a primary, so they may have acknowledged commits that no other node has.
+    /// If drcm replaces them, it keeps them until an operator removes them.</summary>
     public bool HasRunByHand { get; init; }
 
     /// <summary>Whether the data belong to the history that counts since that loss of commits was accepted.</summary>
     public bool IsInHistoryAfter(Promotion? loss) =>
         Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
 
-    /// <summary>The data have a history that no promotion in the log explains (rule 9).</summary>
+    /// <summary>The data have a history that no promotion in the log explains (rule 9). They count in no takeover and
+    /// are replaced, unless an operator chooses them.</summary>
     public bool IsStray => Loss == Stray;
 
     /// <summary>Identifies an accepted loss by log index and copy. After a split brain of two nodes, one log index can

@@ -4,9 +4,10 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A marker file beside the data directory, which names the promotion that the copy was rewound for. It exists
-/// from the end of <c>pg_rewind</c> until the server accepts a session. Until then the replica needs WAL from the
-/// primary of that promotion, and cannot report how much it has.</summary>
+/// <summary>A marker file beside the data directory: <c>pg_rewind</c> has ended, but the data may not be consistent
+/// yet. They need WAL from the primary of the promotion that the file names, and until then count in no takeover. The
+/// mark is removed when the server accepts a session, when the primary shows that it has replayed enough
+/// (<c>ClosedReplicaStream</c>), or when a base backup replaces the data.</summary>
 /// <remarks>After an interruption, the mark tells drcm whether to repeat the start, or to take a base backup because
 /// another promotion has followed. A promotion is identified by its index in the cluster log.</remarks>
 internal sealed class RewindMark(DatabaseFiles files)

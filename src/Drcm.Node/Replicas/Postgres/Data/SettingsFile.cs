@@ -27,7 +27,8 @@ internal sealed class SettingsFile(string path)
     /// <exception cref="IOException">The file cannot be read.</exception>
     public SharedSettings Accepted => Kept.Accepted;
 
-    /// <summary>The lines of the newest start by this daemon; null: there was none.</summary>
+    /// <summary>The lines of the newest start by this daemon; null: there was none. Once the server accepts a session,
+    /// they are stored as the last fallback for a failed start.</summary>
     public SharedSettings? AtLastStart { get; set; }
 
     /// <summary>The lines that are being tried; null: none.</summary>

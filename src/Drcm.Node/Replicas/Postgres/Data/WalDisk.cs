@@ -10,11 +10,13 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="Place">Where the link leads.</param>
 internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 {
-    /// <summary>Something in that folder that is not PostgreSQL's; null: there is nothing.</summary>
+    /// <summary>Something in that folder that is not PostgreSQL's; null: there is nothing. drcm does not delete a
+    /// former WAL folder with such an entry by itself.</summary>
     public string? UserFile =>
         Files.Owner.Read(() => Directory.EnumerateFileSystemEntries(Place).FirstOrDefault(e => !IsOfPostgres(e)));
 
-    /// <summary>Whether the folder belongs to PostgreSQL's account, which could point the link anywhere.</summary>
+    /// <summary>Whether the folder belongs to PostgreSQL's account. Otherwise drcm refuses to put new WAL beside it,
+    /// because that account could point the link anywhere.</summary>
     public bool IsOwned => FileFacts.Of(Place)?.User == Files.Owner.User;
 
     /// <summary>The path for a new folder on the WAL disk: beside <see cref="Place"/>, or inside it if it is a mount
@@ -25,6 +27,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
         : IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}")
         : $"{OwnEnding().Replace(Place, "")}.{ending}";
 
+    /// <summary>Whether the folder is a mount point. It then cannot be renamed, so the new and the former WAL each get
+    /// a subfolder.</summary>
     public bool IsMountPoint =>
         FileFacts.Of(Place)?.Device != FileFacts.Of(Path.GetDirectoryName(Place) ?? "/")?.Device;
 

@@ -12,7 +12,8 @@ internal sealed record WantedSlots(bool Logical, ImmutableArray<string> Physical
 
     public static WantedSlots None { get; } = new(Logical: false, []);
 
-    /// <summary>cm.cfg wants logical slots of a version that cannot keep them.</summary>
+    /// <summary>cm.cfg wants logical slots of a version that cannot keep them. drcm ignores the option, and reports a
+    /// problem.</summary>
     public bool IsTooOld { get; init; }
 
     public bool IsAny => Logical || !Physical.IsEmpty;

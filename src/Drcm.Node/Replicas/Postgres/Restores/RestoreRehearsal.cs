@@ -30,7 +30,8 @@ internal sealed class RestoreRehearsal : IRehearsal
 
     public string Folder => _restorer.OwnFolder;
 
-    /// <summary>Whether a rehearsal runs, or has left folders.</summary>
+    /// <summary>Whether a rehearsal runs, or has left folders. A real restore then checks the free space only after
+    /// their removal.</summary>
     public bool TakesRoom => File.Exists(_record) && !_folders.All.IsEmpty;
 
     private SemaphoreSlim FolderLock => Locks.GetOrAdd(_record, _ => new SemaphoreSlim(1));

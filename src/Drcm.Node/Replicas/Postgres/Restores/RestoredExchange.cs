@@ -7,9 +7,10 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>The last step of <c>drcm postgres restore</c>: swaps the restored folder with the data directory, and keeps
-/// former user data. It acts once the order (this server's instruction from the cluster log) names the restored data in
-/// <c>Loss</c>. drcm's state directory has their name and inode, so an interrupted exchange can continue.</summary>
+/// <summary>The last step of <c>drcm postgres restore</c>, called the exchange: the restored folder and the data
+/// directory swap their names, and former user data are kept. It begins once the order (this server's instruction from
+/// the cluster log) names the restored data in <c>Loss</c>, the promotion that gives up later commits. The offer file
+/// in drcm's state directory has their name and inode, so an interrupted exchange can continue.</summary>
 internal sealed class RestoredExchange(ReplicaContext context)
 {
     private static readonly FormerData BeforeRestore = FormerData.Kept(

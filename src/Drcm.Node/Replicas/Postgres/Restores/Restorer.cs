@@ -13,7 +13,8 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>Runs the steps of a point-in-time restore in a folder beside the live data. Restores with pgBackRest, or
 /// takes what another tool has restored.</summary>
-/// <param name="ofRehearsal">The record of the folders of a rehearsal; null: this is a real restore.</param>
+/// <param name="ofRehearsal">The record of the folders of a rehearsal, which only tests the backups; null: this is a
+/// real restore.</param>
 internal sealed class Restorer(ReplicaContext context, OwnFolders? ofRehearsal = null) : IRestorer
 {
     /// <summary>The free space that a replay leaves to the database on each disk: four segments of WAL.</summary>
@@ -22,10 +23,12 @@ internal sealed class Restorer(ReplicaContext context, OwnFolders? ofRehearsal =
     /// <summary>What a rehearsal leaves free beyond that, because nobody watches it.</summary>
     private const long RehearsalReserveBytes = 256 << 20;
 
-    /// <summary>How often a restore goes back. The start of one drop may be within another one.</summary>
+    /// <summary>How often a restore that has ended within a <c>DROP DATABASE</c> is repeated up to the start of that
+    /// drop. The start of one drop may be within another one.</summary>
     private const int StepsBackMax = 3;
 
-    /// <summary>In the note of restored data, it precedes the database whose drop the restore has avoided.</summary>
+    /// <summary>In the note of restored data (the first line of their settings, which names the target), it precedes
+    /// the database whose drop the restore has avoided.</summary>
     private const string BeforeDrop = "\tbefore the drop of ";
 
     /// <summary>An empty commit. The replay ends at the first commit after its target, so there has to be
@@ -55,7 +58,9 @@ internal sealed class Restorer(ReplicaContext context, OwnFolders? ofRehearsal =
 
     private bool HasCreatedFolder => Folders.All.Any(folder => folder.Path == OwnFolder);
 
-    /// <summary>Only a time always means the same data. A name or a position may have been used again since.</summary>
+    /// <summary>Whether drcm's folder already has a restore to that goal, so that the caller skips the restore. The
+    /// target must be a time, or the operator must just have inspected the data: a name or a position may have been
+    /// used again since.</summary>
     public bool HasRestored(RestoreGoal goal) =>
         (goal.Time is not null || goal.Options.IsInspected)
         && HasCreatedFolder

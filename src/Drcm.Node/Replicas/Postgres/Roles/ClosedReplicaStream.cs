@@ -21,7 +21,7 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer post
         """;
 
     /// <summary>The end of the primary's WAL at its first answer. A rewound or new copy is consistent once it is
-    /// replayed up to there.</summary>
+    /// replayed up to there. Only then is the mark of an unfinished rewind removed, and its WAL reported.</summary>
     private long? _consistentAt;
 
     private WalEnd? _flushedWalEnd;
@@ -54,7 +54,8 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer post
         return null;
     }
 
-    /// <summary>Puts the answer since the last call into the progress, or that there was none.</summary>
+    /// <summary>Updates the facts for the node's report. The replica counts as streaming only if the primary has shown
+    /// it as connected and consistent since the last call.</summary>
     public void Report()
     {
         var progress = orderWork.ReportedProgress;
