@@ -21,18 +21,22 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
         from pg_control_system()
         """;
 
-    /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or copied
-    /// from it.</summary>
+    /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or were
+    /// rewound or copied from it. Until then, drcm does not rewind them, and keeps them for the operator if it replaces
+    /// them.</summary>
     public bool IsComparedWithPrimary { get; set; }
 
-    /// <summary>The data have run as a primary. Only drcm puts <c>standby.signal</c> back, which each promotion
-    /// removes.</summary>
+    /// <summary>The data have run as a primary: a promotion has removed <c>standby.signal</c>, and drcm has not put it
+    /// back. A detach stops such a server first.</summary>
     public bool LacksStandbySignal =>
         File.Exists(context.Files.OwnSettings) && !File.Exists(context.Files.StandbySignal) && !IsUnstarted;
 
-    /// <summary>The data have run as a primary without a promotion by drcm.</summary>
+    /// <summary>The data have run as a primary without a promotion by drcm. They may have commits that no other node
+    /// has, so drcm sets them aside instead of rewinding them.</summary>
     public bool HasRunByHand => LacksStandbySignal && !context.StateFile.Stored.IsPromoting;
 
+    /// <summary>The data come fresh from a backup or a rewind, so a missing <c>standby.signal</c> does not show that
+    /// they were a primary.</summary>
     private bool IsUnstarted => File.Exists(context.Files.BackupLabel) || new RewindMark(context.Files).IsSet;
 
     /// <summary>Marks the copy as stray if it was a primary without a promotion in the log. Call before the server

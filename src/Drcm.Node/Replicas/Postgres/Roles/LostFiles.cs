@@ -27,7 +27,7 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
         return true;
     }
 
-    /// <returns>Null: nothing is missing.</returns>
+    /// <returns>What is missing, as a clause for the status; null: nothing.</returns>
     public async Task<string?> FindAsync(Postmaster server, CancellationToken cancellationToken) =>
         FindLostSocket(server) ?? await FindLostMemoryAsync(server, cancellationToken);
 

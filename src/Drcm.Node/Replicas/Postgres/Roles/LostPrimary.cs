@@ -17,11 +17,13 @@ internal sealed class LostPrimary(ReplicaContext context)
     private long _probedAt;
     private bool _hasAnswered;
 
-    /// <summary>At the last call, the log had the primary's node as down, and the primary had not answered.</summary>
+    /// <summary>At the last call, the log had the primary's node as down, and the primary had not answered. The
+    /// replication lag then does not rely on the receiver's last known end of the primary's WAL.</summary>
     public bool IsUnreachable => _probe is not null && !_hasAnswered;
 
     /// <summary>Returns the result of the last probe without waiting, and starts the next probe if it is due.</summary>
-    /// <returns>See <see cref="ReplicaReport.ReachesLostPrimary"/>.</returns>
+    /// <returns>Whether the primary answers although its node is down
+    /// (<see cref="ReplicaReport.ReachesLostPrimary"/>).</returns>
     public bool IsReached(ReplicaOrder? order, OrderProgress progress, ServerFacts? facts)
     {
         var streamsFromDownNode =

@@ -19,16 +19,19 @@ internal sealed record OrderProgress(LogIndex Entry)
 
     public bool IsPromoting { get; init; }
 
-    /// <summary>A primary has sent all its WAL to the target of a switchover, and is being stopped.</summary>
+    /// <summary>A primary has sent all its WAL to the target of a switchover, and is being stopped. It is reported as
+    /// down from now on, so that the takeover can begin.</summary>
     public bool IsSwitchedOver { get; init; }
 
     /// <summary>The server that a replica follows.</summary>
     public PrimaryAddress? FollowedPrimary { get; init; }
 
-    /// <summary>This node's data are being rewound or replaced.</summary>
+    /// <summary>This node's data are being rewound or replaced. The replica reports its stream as lost at once, so that
+    /// the leader can remove it from the synchronous replicas.</summary>
     public bool IsRejoining { get; init; }
 
-    /// <summary>The newest accepted loss of commits, as in the order.</summary>
+    /// <summary>The newest promotion at which an operator has accepted a loss of commits; null: none. Data from before
+    /// it report no end of their WAL, unless they are stray (outside the logged history).</summary>
     public Promotion? Loss { get; init; }
 
     public SyncList List { get; init; } = SyncList.Nobody;

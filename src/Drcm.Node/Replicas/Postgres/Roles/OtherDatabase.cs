@@ -18,7 +18,8 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
     /// order.</summary>
     private (string Data, LogIndex Entry)? _lastRefusal;
 
-    /// <summary>The directory has data of users, and none of drcm's settings.</summary>
+    /// <summary>The directory has data of users, and none of drcm's settings. An order to stop managing the database
+    /// then leaves that server and its files alone.</summary>
     public bool MayBeInDataDirectory => LacksDrcmSettings && Agreement.NameOf(context.Files) is not null;
 
     private bool LacksDrcmSettings => !File.Exists(context.Files.OwnSettings);
@@ -63,7 +64,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
 
     /// <summary>Checks for another database before a base backup. Data with drcm's settings may be those of another
     /// cluster, too.</summary>
-    /// <returns>What becomes of another database; null: these data are none.</returns>
+    /// <returns>What becomes of another database; null: the data are not another database.</returns>
     /// <exception cref="DatabaseException">Nobody has agreed, or the primary does not answer.</exception>
     public async Task<FormerData?> BeforeReplacingAsync(
         ReplicaOrder order,
@@ -77,7 +78,8 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
             ? FormerData.Kept($"they are another database, and {consent.Who} has agreed to their replacement")
         : throw Refuse(fingerprint, order);
 
-    /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
+    /// <summary>The log has chosen these data for the primary, so they need no consent: the order is for a primary, or
+    /// a promotion names data that drcm has not run yet.</summary>
     private bool AreDataChosenByLog(ReplicaOrder order) =>
         order is Promote or Serve or DemoteForSwitchover
         || (

@@ -35,8 +35,10 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
                 : null
         );
 
-    /// <summary>Whether a rewind is safe. If it is not, a base backup is possible.</summary>
-    /// <exception cref="DatabaseException">Neither is possible.</exception>
+    /// <summary>Chooses between a rewind (true) and a base backup (false). The base backup is chosen if a rewind would
+    /// harm the administrator's files.</summary>
+    /// <exception cref="DatabaseException">A rewind is not safe, and a mount point keeps a base backup from replacing
+    /// the data directory.</exception>
     public static bool IsChosen(DatabaseFiles files) =>
         WhyNotSafe(files) switch
         {
@@ -46,7 +48,8 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
         };
 
     /// <summary>Whether there is a place for each tablespace that was created while the replica was away, and
-    /// <c>pg_rewind</c> will get its session. A base backup needs none.</summary>
+    /// <c>pg_rewind</c> will get its session. If not, the caller takes a base backup, which needs no ordinary
+    /// session.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<bool> IsPossibleAsync(
         DatabaseFiles files,

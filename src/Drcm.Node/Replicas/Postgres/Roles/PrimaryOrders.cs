@@ -28,7 +28,8 @@ internal sealed class PrimaryOrders(
     /// to end. Then the takeover begins meanwhile.</summary>
     internal static readonly TimeSpan PortTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>How long this replica waits after a failed promotion, so that the others answer first.</summary>
+    /// <summary>How long this replica waits after a failed promotion, so that the others report their WAL first in the
+    /// next takeover.</summary>
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
 
     /// <summary>Time after which an unproven list is reported as a problem. A list is usually in force within
@@ -36,6 +37,7 @@ internal sealed class PrimaryOrders(
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
     private readonly FormerServer _formerServer = new(context);
+    /// <summary>The order whose list was written without a session, so that retries do not write it again.</summary>
     private Serve? _orderWithUnprovenList;
 
     /// <summary>Promotes the server, at most once for each entry of the log. It cannot be cancelled, because PostgreSQL

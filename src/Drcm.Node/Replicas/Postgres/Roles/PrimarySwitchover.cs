@@ -81,8 +81,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
     /// <summary>The commands that run before and after the sessions are ended; null: none.</summary>
     public SwitchoverHooks? Commands { get; init; }
 
-    /// <summary>Returns when the replica has all WAL, and the sessions of clients were told to end.
-    /// The server lets no new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
+    /// <summary>Returns when the target has all WAL, and the sessions of clients were told to end. The server lets no
+    /// new client in until <see cref="DatabaseServer.LetClientsIn"/>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {

@@ -117,7 +117,8 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
             && PrimaryConninfo is ""
             && StartupWaitEvent is not ("RecoveryWalStream" or "WalReceiverExit");
 
-        /// <summary>PostgreSQL leaves out received WAL after a restart, and while a new timeline is not replayed
+        /// <summary>Whether the end that the server has reported covers all received WAL. If not, the detach asks
+        /// again. PostgreSQL leaves out received WAL after a restart, and while a new timeline is not replayed
         /// yet.</summary>
         public bool IncludesAllReceivedWal(WalEnd end) =>
             Received <= end.Position || StartupWaitEvent == "RecoveryRetrieveRetryInterval";

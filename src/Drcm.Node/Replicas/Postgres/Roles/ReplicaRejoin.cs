@@ -25,15 +25,16 @@ internal sealed class ReplicaRejoin(
     /// folder.</summary>
     public Task Removal { get; init; } = Task.CompletedTask;
 
-    /// <summary>An interrupted pg_rewind has left data that does not start.</summary>
+    /// <summary>A rewind, or the swap of the data directory for a new one, was interrupted. Such data take no part in a
+    /// takeover, and a base backup replaces them.</summary>
     public bool IsDamaged => server.Running is null && new LocalSettings(context.Files, context.Folders).AreSaved;
 
-    /// <summary>The data is not from drcm: an empty cluster, another database, or a replica that somebody has set
-    /// up.</summary>
+    /// <summary>The data is not from drcm: an empty cluster, another database, or a replica that somebody has set up.
+    /// It is replaced unless it is a replica of the primary.</summary>
     public bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
-    /// <summary>The data come from a backup or a rewind, and have not been started yet. They start only with the
-    /// primary.</summary>
+    /// <summary>The data come from a backup or a rewind, and have not been started yet. They need WAL from a primary to
+    /// start, so they take no part in a takeover.</summary>
     public bool IsUnstarted => server.Running is null && File.Exists(context.Files.BackupLabel);
 
     /// <summary>Whether the data is a replica of that server, so that it need not be copied. A clone of another host

@@ -46,7 +46,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
         """;
 
-    /// <summary>Has <see cref="WorkState.IsFirstConnection"/>; null: this is no such connection.</summary>
+    /// <summary>Tells whether this is the first connection after a takeover
+    /// (<see cref="WorkState.IsFirstConnection"/>), which waits only briefly for its slot; null: it is not.</summary>
     public WorkState? Work { get; init; }
 
     private string SlotName => ReplicaSlots.Of(context.StateFile.Stored.Name);

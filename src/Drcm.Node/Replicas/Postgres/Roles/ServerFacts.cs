@@ -46,7 +46,8 @@ internal sealed record ServerFacts(
         from pg_stat_replication where flush_lsn is not null
         """;
 
-    /// <summary>A primary: timeline of its last checkpoint.</summary>
+    /// <summary>The timeline of a primary's last checkpoint. If it is older than the present one, drcm makes a
+    /// checkpoint, which <c>pg_rewind</c> on the other nodes needs.</summary>
     public int CheckpointTimeline { get; private init; }
 
     /// <summary>The facts about a <see cref="ClosedReplica"/>, which cannot be queried.</summary>

@@ -40,7 +40,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
 
     public SettingsRollout SettingsRollout { get; } = new(context, maintenance);
 
-    /// <summary>See <see cref="ReplicaReport.Settings"/>.</summary>
+    /// <summary>The state of this server's settings for its report (<see cref="ReplicaReport.Settings"/>); null: there
+    /// is nothing to report.</summary>
     public ReplicaSettings? Settings { get; private set; }
 
     public DataRemoval Removal { get; } = new();
@@ -52,8 +53,8 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     /// <summary>A replica: the newest report of its primary; null: none is known.</summary>
     public ReplicaReport? Primary { get; private set; }
 
-    /// <summary>The effects of all problems that the last check has found. They include a refusal of TLS whose text
-    /// another problem hides.</summary>
+    /// <summary>The effects of all problems that the last check has found, from which the report to the leader takes
+    /// its flags. They include a refusal of TLS whose text another problem hides.</summary>
     public ProblemEffects Effects
     {
         get => _comparison.IsTlsRefused ? field | ProblemEffects.RefusesReplicas : field;

@@ -54,20 +54,25 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     /// since its promotion.</summary>
     private int? _replicaPid;
 
+    /// <summary>The server has hung for <c>hang_timeout</c>. The leader then does not promote it, and replaces it as
+    /// the primary if a replica can take over.</summary>
     public bool IsHung => _unansweredFor >= context.HungAfter();
 
+    /// <summary>The server has recently been slow to answer. Only the status uses this.</summary>
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
 
     /// <inheritdoc cref="RemainingWal.Bytes"/>
     public long RecoveryLeft => _remainingWal.Bytes;
 
-    /// <summary>The last poll has got no answer yet.</summary>
+    /// <summary>The last poll has got no answer yet. The next poll then follows soon, and the missing answer does not
+    /// count as the loss of a replica's stream.</summary>
     public bool IsQueryPending => _query is { IsCompleted: false };
 
-    /// <summary>A primary: the replicas that confirm late.</summary>
+    /// <summary>On a primary, the replicas that confirm WAL late. Only the status uses them.</summary>
     public ImmutableArray<string> Late { get; private set; } = [];
 
-    /// <summary>A primary: the replicas that confirm nothing.</summary>
+    /// <summary>On a primary, the replicas that confirm no WAL. The leader removes them from the synchronous
+    /// replicas.</summary>
     public ImmutableArray<string> Stalled { get; private set; } = [];
 
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>

@@ -54,7 +54,8 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ma
     public Task<string?> ReloadAsync() =>
         (_reloadRequest ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-    /// <summary>How often an operator has had the server read its files.</summary>
+    /// <summary>How often an operator has had the server read its files. After each time, <c>ServerUpkeep</c> repeats
+    /// its comparison with the primary at once.</summary>
     public int Reloads { get; private set; }
 
     /// <summary>Gives a new replica the lines of cm.cfg without a trial if another server uses them, so that it needs

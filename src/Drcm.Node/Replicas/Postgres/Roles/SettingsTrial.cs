@@ -25,6 +25,7 @@ internal sealed class SettingsTrial(ReplicaContext context)
     private const string HbaErrorsQuery =
         "select coalesce(error, 'a line is incomplete') from pg_hba_file_rules where type is null";
 
+    /// <summary>A query for the digest (the hash) of the lines of cm.cfg that the session has loaded.</summary>
     public const string DigestInUse = $"select coalesce(current_setting('{SharedSettings.DigestName}', true), '')";
 
     private readonly DatabaseSettings _serverSettings = new(

@@ -5,7 +5,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Finds, on the primary, the replicas that have stopped confirming WAL, so that the leader can remove them
 /// from the synchronous replicas. A replica whose receiver or disk hangs still reports that it streams. Commits could
-/// wait for it forever. The list is <c>synchronous_standby_names</c>; a closed list names no real replica.</summary>
+/// wait for it forever. The list is <c>synchronous_standby_names</c>.</summary>
 internal sealed class StalledReplicas
 {
     /// <summary>How long a stalled replica without a connection is remembered. By then, it no longer reports that it
@@ -19,7 +19,8 @@ internal sealed class StalledReplicas
 
     private readonly HashSet<string> _presumedStalled = [];
 
-    /// <summary>The primary has not been polled yet.</summary>
+    /// <summary>The primary has not been polled yet. If this daemon has not seen the promotion either,
+    /// <c>ServerWatch</c> calls <c>Doubt</c> first.</summary>
     public bool IsNew { get; private set; } = true;
 
     /// <summary>The replicas that are unusually slow to confirm. Only the status uses them.</summary>

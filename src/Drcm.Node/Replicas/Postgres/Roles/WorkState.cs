@@ -54,10 +54,12 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
     /// <summary>The error of the last attempt; null: there was none, or the next attempt has come further.</summary>
     public string? LastError { get; set; }
 
-    /// <summary>The last error came after long work, which the next attempt repeats.</summary>
+    /// <summary>The last error came after long work, which the next attempt repeats. So the error stays in the status
+    /// while the next base backup makes progress.</summary>
     public bool IsErrorCostly { get; set; }
 
-    /// <summary>The last error came from a start of the server.</summary>
+    /// <summary>The last error came from a start of the server. The node reports that, so that a switchover does not
+    /// choose it.</summary>
     public bool IsErrorOfStart { get; set; }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
@@ -78,11 +80,13 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
     /// <summary>A failed promotion that stays a warning for a while, even after the replica works again.</summary>
     public PromotionFailure RecentPromotionFailure { get; } = new(time);
 
-    /// <summary>Another database is in the place of the copy, and nobody has agreed to its replacement.</summary>
+    /// <summary>The data directory holds an unrelated database, and nobody has agreed to its replacement. The node then
+    /// refuses orders, and reports no replica.</summary>
     public bool HasOtherDatabase { get; set; }
 
     /// <summary>The replica comes straight from a takeover. It has not received the new timeline yet, and the new
-    /// primary has not refused it.</summary>
+    /// primary has not refused it. Meanwhile, it gets more time before its stream counts as lost, and waits only
+    /// briefly for its replication slot.</summary>
     public bool IsFirstConnection { get; set; }
 
     public bool IsReinitRequested => _reinitRequest is not null;

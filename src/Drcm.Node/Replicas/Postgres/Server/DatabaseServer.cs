@@ -35,7 +35,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private readonly DatabasePrograms _programs = new(files);
 
-    /// <summary>The cluster whose environment variables the server gets; null: its own.</summary>
+    /// <summary>The PostgreSQL cluster whose environment variables the server gets; null: its own. A server on restored
+    /// data gets those of the live one.</summary>
     public DatabaseFiles? EnvironmentOf { get; init; }
 
     public TimeProvider Time => files.Time;

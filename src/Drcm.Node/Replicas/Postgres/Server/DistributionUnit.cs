@@ -10,7 +10,8 @@ internal static class DistributionUnit
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    /// <returns>Null: only a running server tells its unit, or the host has no systemd.</returns>
+    /// <returns>The name of Debian's unit; null: the cluster is not given as <c>VERSION/NAME</c>, or the host has no
+    /// systemd.</returns>
     public static string? Of(PostgresDefinition row) => Of(row.Cluster);
 
     /// <inheritdoc cref="Of(PostgresDefinition)"/>

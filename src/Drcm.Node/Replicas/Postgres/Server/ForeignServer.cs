@@ -30,7 +30,7 @@ internal sealed class ForeignServer(ReplicaContext context, DatabaseServer serve
     }
 
     /// <summary>Makes a checkpoint while clients are still served, which shortens the stop. Then asks whether anybody
-    /// has used the cluster.</summary>
+    /// has used the cluster, because unused data need not be kept when a base backup replaces them.</summary>
     private async Task PrepareStopAsync(Postmaster running, CancellationToken cancellationToken)
     {
         if (!running.IsPrimary)

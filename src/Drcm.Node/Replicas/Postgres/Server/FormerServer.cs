@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Records how PostgreSQL ran on this node before <c>drcm postgres init</c>, and restores that state if the
 /// first primary fails and the leader withdraws the database. The record stays in the spool until the server first
-/// serves or follows, or its data are replaced.</summary>
+/// serves or follows, its data are replaced, or drcm stops managing it.</summary>
 internal sealed class FormerServer(ReplicaContext context)
 {
     private const string ReplicaMark = "standby";
@@ -18,7 +18,8 @@ internal sealed class FormerServer(ReplicaContext context)
     private readonly DatabaseFiles _files = context.Files;
     private readonly string _recordFile = $"{context.StateFile.Path}@before";
 
-    /// <summary>Whether the record exists, so that the former state can be restored.</summary>
+    /// <summary>Whether the record exists, so that the former state can be restored. For that long, <c>drcm postgres
+    /// init</c> counts as under way on this node.</summary>
     public bool IsNoted => File.Exists(_recordFile);
 
     /// <summary>Stores unit, role, and the settings that drcm will turn into comments.</summary>

@@ -16,7 +16,8 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold maintena
     /// in the log before the server is stopped.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Whether the cluster would undo <c>drcm postgres init</c> if this node gave up.</summary>
+    /// <summary>Whether the cluster would undo <c>drcm postgres init</c> if this node gave up. If so, the driver stops
+    /// retrying after a hang or lasting errors, and reports that it has given up.</summary>
     public bool MayGiveUp => context.MayGiveUp() && !maintenance.IsOn && new FormerServer(context).IsNoted;
 
     /// <summary>Runs an operation on the server, and aborts it if the server hangs. Its exceptions are passed

@@ -11,7 +11,8 @@ internal sealed class RemainingWal(DatabaseFiles files)
     /// <summary>Where the header of a page has the position of that page.</summary>
     private const int PagePositionOffset = 8;
 
-    /// <summary>A usual takeover is over before the first look, and so loses no time.</summary>
+    /// <summary>Interval between measurements. A usual takeover ends before the first one, and so loses no
+    /// time.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private readonly ReplayWatch _replay = new(files);
@@ -22,7 +23,7 @@ internal sealed class RemainingWal(DatabaseFiles files)
     /// <summary>The most bytes that are left; 0: no recovery advances.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Updates <see cref="Bytes"/> if a look is due.</summary>
+    /// <summary>Updates <see cref="Bytes"/> if a measurement is due.</summary>
     /// <param name="mayRecover">The server runs, and is neither a primary nor receives WAL.</param>
     public void See(bool mayRecover)
     {

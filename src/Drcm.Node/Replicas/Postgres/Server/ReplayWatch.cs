@@ -3,19 +3,20 @@ using Drcm.Node.Replicas.Postgres.Access;
 namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Notices whether a recovery advances through the WAL on its disk. It needs no session, which a server
-/// accepts only late in a crash recovery: the kernel shows how far the startup process has read.</summary>
+/// accepts only late in a crash recovery: the kernel shows how far the startup process has read. A server that advances
+/// counts neither as hung nor as waiting for WAL.</summary>
 internal sealed class ReplayWatch(DatabaseFiles files)
 {
     private const int SegmentNameChars = 24;
 
     private (string Segment, string? BytesRead)? _position;
 
-    /// <summary>The file of WAL that was replayed at the last look; null: none was.</summary>
+    /// <summary>The file of WAL that was replayed at the last check; null: none was.</summary>
     public string? Segment => _position?.Segment;
 
-    /// <summary>Looks at the server. WAL that still arrives does not count, because its replay would never end.
-    /// </summary>
-    /// <returns>Whether the replay has advanced since the last look.</returns>
+    /// <summary>Checks how far the server has read. WAL that still arrives does not count, because its replay would
+    /// never end.</summary>
+    /// <returns>Whether the replay has advanced since the last check.</returns>
     public bool HasAdvanced() => HasAdvanced(Postmaster.Named(files, "startup"));
 
     /// <inheritdoc cref="HasAdvanced()"/>

@@ -14,7 +14,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     /// <summary>From this version on, drcm's file can include the administrator's <c>pg_hba.conf</c>.</summary>
     private const int FirstWithInclude = 16;
 
-    /// <summary>A query: how many lines stand before a copy of the administrator's file.</summary>
+    /// <summary>A query for the number of lines that drcm puts before its copy of the administrator's file. Messages
+    /// subtract it, so that they name the line in the original.</summary>
     public const string OwnLines = $"""
         select 3 + count(*) + concat('0', current_setting('{SharedSettings.AccessCountName}', true))::int
         from pg_hba_file_rules

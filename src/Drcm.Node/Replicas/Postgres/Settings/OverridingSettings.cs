@@ -13,7 +13,9 @@ internal static class OverridingSettings
 
     public static ImmutableArray<string> Names => PostgresSections.OfDrcm;
 
-    /// <summary>Whether a server runs with one of <see cref="PostgresSections.OfRestores"/>, as a query.</summary>
+    /// <summary>A query that returns a row if the server runs with a setting left by a restore
+    /// (<see cref="PostgresSections.OfRestores"/>). Such a replica is restarted before its final WAL position is
+    /// read.</summary>
     public static string IsRestoring { get; } =
         "select 1 where '' <> "
         + string.Join(" || ", PostgresSections.OfRestores.Select(n => $"current_setting('{n}')"));

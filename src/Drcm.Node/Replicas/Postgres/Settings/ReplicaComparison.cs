@@ -49,7 +49,8 @@ internal sealed class ReplicaComparison(ReplicaContext context)
     /// <summary>What the last comparison has found, see <see cref="DifferingSettings"/>.</summary>
     public string[] Differing { get; private set; } = [];
 
-    /// <summary>At the last check, the server did not meet <c>replication_tls</c> as it is now.</summary>
+    /// <summary>At the last check, the server did not meet <c>replication_tls</c> as it is now. The node then reports
+    /// that it would refuse replicas, which counts against it as the next primary.</summary>
     public bool IsTlsRefused => _unmetTls is not null && _unmetTls == context.Tls();
 
     /// <summary>The first difference from the primary that matters, as a clause with the remedy; null: none is
