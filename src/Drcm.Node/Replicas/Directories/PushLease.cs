@@ -2,8 +2,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The permission for one running push of a replicated directory. <see cref="Replicator"/> ends it when the
-/// node loses its lease or the resource, which cancels the push.</summary>
+/// <summary>The permission for one round of pushes: of a directory to all its targets, or of the sync lists of a pair.
+/// <see cref="Replicator"/> ends it when the node loses its lease, or the resource of that directory.</summary>
 /// <remarks>A push is an rsync run to another node. Without this limit, a former owner could overwrite the files of the
 /// new one. <c>row</c> names what is copied, and <c>token</c> is the fencing token of the ownership.</remarks>
 internal sealed class PushLease(string row, LogIndex token, CancellationToken cancellationToken) : IDisposable

@@ -37,6 +37,7 @@ internal sealed class PrimaryOrders(
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
     private readonly FormerServer _formerServer = new(context);
+
     /// <summary>The order whose list was written without a session, so that retries do not write it again.</summary>
     private Serve? _orderWithUnprovenList;
 

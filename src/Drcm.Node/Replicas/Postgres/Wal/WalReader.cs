@@ -79,7 +79,7 @@ internal sealed class WalReader : IDisposable
     }
 
     /// <summary>The records before the one at <paramref name="position"/>, the newest first, as far as the files have
-    /// them. Long records are cut off.</summary>
+    /// them. Long records are cut off. A restore finds the start of a <c>DROP DATABASE</c> that way.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public static IEnumerable<(long Position, byte[] Bytes)> Before(DatabaseFiles files, long position)
     {
