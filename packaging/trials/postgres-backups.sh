@@ -78,7 +78,7 @@ step_backrest() {
     measured 'pgBackRest behind a script, and the state of the backups'
 }
 
-# The rehearsals give up no rows, so they also try the other targets while the client writes.
+# The rehearsals discard no rows, so they also try the other targets while the client writes.
 step_rehearse() {
     local rehearse='drcm postgres restore shop --rehearse' lsn xid data began took
     archive

@@ -73,6 +73,6 @@ internal enum ProblemEffects
     /// <summary>No replica could connect to the server. A failover prefers another replica with the same WAL.</summary>
     RefusesReplicas = 1 << 9,
 
-    /// <summary>The server does not start. The leader gives up a switchover to it.</summary>
+    /// <summary>The server does not start. The leader cancels a switchover to it.</summary>
     FailsToStart = 1 << 10,
 }

@@ -9,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 
 /// <summary>The last step of <c>drcm postgres restore</c>, called the exchange: the restored folder and the data
 /// directory swap their names, and former user data are kept. It begins once the order (this server's instruction from
-/// the cluster log) names the restored data in <c>Loss</c>, the promotion that gives up later commits. The offer file
+/// the cluster log) names the restored data in <c>Loss</c>, the promotion that discards later commits. The offer file
 /// in drcm's state directory has their name and inode, so an interrupted exchange can continue.</summary>
 internal sealed class RestoredExchange(ReplicaContext context)
 {
