@@ -259,9 +259,9 @@ step_upgrade() {
         typed 3 "$upgrade --yes" 'pgBackRest .* cannot archive' 1234
         stop_archiving
     fi
-    sql 1 'create view outdated as select checkpoints_timed from pg_stat_bgwriter'
+    sql "$(primary)" 'create view outdated as select checkpoints_timed from pg_stat_bgwriter'
     typed 3 "$upgrade --yes" 'rejects VIEW public.outdated' 1234
-    sql 1 'drop view outdated'
+    sql "$(primary)" 'drop view outdated'
     measured 'upgrades that are refused, and their remedies'
     back_to_n1
 
