@@ -4,6 +4,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Restores;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol.Requests;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Restores;
@@ -112,6 +113,40 @@ public sealed class RestorerTests : IAsyncDisposable
         Assert.Contains("ends without the target", failed.Message, StringComparison.Ordinal);
         Assert.False(Directory.Exists(left));
         Assert.Equal("1", await AskRestoredAsync(Rows));
+    }
+
+    [Full]
+    [Fact]
+    public async Task Open_ArchiveHangsAfterTheBackup_FailsAfterItsTimeout()
+    {
+        var shop = await BeginAsync();
+        await shop.AskAsync("insert into t select generate_series(1, 50000)");
+        await BackRestAsync("check");
+        var (script, hangs, time) = (shop.Beside("slow"), shop.Beside("hangs"), new LastingProblemTests.Seconds());
+        var text = $"pgbackrest \"$@\" || case $* in *.history*) exit 1;; *) touch {hangs}; exec sleep 600; esac";
+        shop.Files.Owner.Store(script, text);
+        var call = $"sh {script} --config={shop.Beside("backrest.conf")} --stanza=shop";
+        var restorer = new Restorer(_context! with { BackupCommand = () => call });
+        await restorer.RestoreAsync(await restorer.ChooseAsync(Goal(new() { Point = "never set" }), Test), Test);
+        var server = new RestoredServer(shop.Files with { Time = time }, Subject.OwnFolder);
+
+        var open = server.OpenAsync(_ => Task.CompletedTask, Test);
+        await Wait.UntilAsync(
+            "the archive hangs while the server accepts sessions",
+            () => open.IsCompleted || (File.Exists(hangs) && Postmaster.Of(server.Files) is { IsReady: true }),
+            Test,
+            () => File.ReadAllTextAsync(server.Files.Log, Test)
+        );
+        await Wait.UntilAsync("the replay gives up", HasEndedAfterTenSeconds, Test);
+
+        var failed = await Assert.ThrowsAsync<DatabaseException>(() => open);
+        Assert.StartsWith("the archive does not deliver the WAL after 0/", failed.Message, StringComparison.Ordinal);
+
+        bool HasEndedAfterTenSeconds()
+        {
+            time.Now += 10;
+            return open.IsCompleted;
+        }
     }
 
     private static RestoreGoal Goal(RestoreOptions options) => new(null, options, Timeline: 1);
