@@ -53,11 +53,11 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
         "select 1 from pg_stat_replication where application_name = $1 and flush_lsn >= $2::pg_lsn";
 
     /// <summary>Ends the sessions of clients and autovacuum. Spares those that wait for synchronous replicas: ending
-    /// one would make a commit visible that may be lost.</summary>
+    /// one would make a commit visible that may be lost. Returns a row for each session, also for a spared one, which
+    /// may still commit again.</summary>
     private const string TerminateSessions = """
-        select count(pg_terminate_backend(pid)) from pg_stat_activity
+        select case when wait_event is distinct from 'SyncRep' then pg_terminate_backend(pid) end from pg_stat_activity
         where backend_type in ('client backend', 'autovacuum worker') and application_name <> $1
-          and wait_event is distinct from 'SyncRep'
         """;
 
     /// <summary>Ends the sessions that have begun a statement since they were spared, which shows that replicas confirm
@@ -160,11 +160,10 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
                 for (var poll = 0; !isDone && poll < PollsPerRound; poll++)
                 {
                     await Task.Delay(PollInterval, Time, cancellationToken);
+                    var isWalFinal = await HaveSessionsEndedAsync();
                     targetHasAllWal = await session.OneAsync(HasAllWalQuery, cancellationToken, targetName) is not null;
                     // The server may have started a session in its last moment.
-                    isDone =
-                        targetHasAllWal
-                        && await session.OneAsync(TerminateSessions, cancellationToken, DatabaseSession.Name) == "0";
+                    isDone = isWalFinal && targetHasAllWal && await HaveSessionsEndedAsync();
                 }
             }
             // Some sessions do not end, such as a parallel query, which waits for the halted server.
@@ -177,5 +176,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
             if (!isDone)
                 DatabaseServer.LetClientsIn(postmasterPid);
         }
+
+        async Task<bool> HaveSessionsEndedAsync() =>
+            await session.AskAsync(TerminateSessions, cancellationToken, DatabaseSession.Name) is [];
     }
 }

@@ -96,6 +96,37 @@ public sealed class SwitchoverTests
         await Assert.ThrowsAsync<DatabaseException>(() => query);
     }
 
+    /// <summary>Its next commit could reach only another replica, which would then take over.</summary>
+    [Fact]
+    public async Task PrepareAsync_CommitWaitsForReplicas_WaitsForItsSession()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var replica = await primary.MakeStandbyAsync();
+        await using var session = await primary.OpenAsync();
+        await using var observer = await primary.OpenAsync();
+        var (server, clock, test) = (primary.Server.Running!, new StillClock(), TestContext.Current.CancellationToken);
+        await new ListProof(primary.Files, primary.Settings).EnforceAsync(server, session, SyncList.Closed, test);
+        await using var client = await RowClient.OpenAsync(primary);
+        var ofClient = $"from pg_stat_activity where pid = {client.ProcessId}";
+        var commit = client.AskAsync("insert into t values (1)", test);
+        await primary.UntilAsync($"select wait_event {ofClient}", "SyncRep");
+
+        var preparing = new PrimarySwitchover(session, server.Id, "copy") { Time = clock }.PrepareAsync(test);
+
+        while (!preparing.IsCompleted && ProcessStat.Of(server.Id) is not { State: 'T' })
+            await clock.NextPollAsync(preparing);
+        for (var poll = 0; poll < 30; poll++)
+            await clock.NextPollAsync(preparing);
+        var (wasDone, wait) = (preparing.IsCompleted, await observer.OneAsync($"select wait_event {ofClient}", test));
+        await observer.AskAsync($"select pg_cancel_backend(pid) {ofClient}", test);
+        await preparing;
+        _ = Posix.Kill(server.Id, Continue);
+        _ = await Task.WhenAny(commit);
+        Assert.False(wasDone);
+        Assert.Equal("SyncRep", wait);
+        Assert.Null(await observer.OneAsync($"select 1 {ofClient}", test));
+    }
+
     private static async Task<bool> WorksAsync(DatabaseSession client, TimeSpan time)
     {
         try
@@ -150,4 +181,20 @@ public sealed class SwitchoverTests
 
     private static string Ms(long since, long until) =>
         $"{Stopwatch.GetElapsedTime(since, until).TotalMilliseconds:0} ms";
+
+    /// <summary>A clock whose timers run, but with which no timeout passes.</summary>
+    private sealed class StillClock : TimeProvider
+    {
+        private TaskCompletionSource _poll = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async Task NextPollAsync(Task work) => await Task.WhenAny(Volatile.Read(ref _poll).Task, work);
+
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Interlocked.Exchange(ref _poll, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }
