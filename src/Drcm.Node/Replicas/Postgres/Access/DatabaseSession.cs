@@ -15,6 +15,10 @@ internal sealed class DatabaseSession : ISqlSession
 
     private const string Database = "postgres";
 
+    /// <summary>How many repeated statements stay prepared. PostgreSQL takes several times longer to plan a query on
+    /// its statistics views than to run it, and each step of a takeover polls them.</summary>
+    private const int PreparedMax = 64;
+
     /// <summary>Options for drcm's sessions. They override the administrator's defaults for clients, which must not
     /// affect drcm's statements.</summary>
     public const string Settings =
@@ -181,6 +185,7 @@ internal sealed class DatabaseSession : ISqlSession
         login.ApplicationName = Name;
         login.Pooling = false;
         login.CommandTimeout = 0;
+        login.MaxAutoPrepare = PreparedMax;
         if (tls is not null)
             (login.SslMode, login.GssEncryptionMode) = (SslMode.Require, GssEncryptionMode.Disable);
         var builder = new NpgsqlSlimDataSourceBuilder(login.ConnectionString).ConfigureTypeLoading(types =>
