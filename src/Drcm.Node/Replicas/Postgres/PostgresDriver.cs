@@ -462,14 +462,17 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     private async Task RunOrderAndUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        if (!ReferenceEquals(_completedOrder, order) && await CarryOutAsync(order, cancellationToken) is { } whyHung)
+        var isNew = !ReferenceEquals(_completedOrder, order);
+        if (isNew && await CarryOutAsync(order, cancellationToken) is { } whyHung)
         {
             (_orderWork.LastError, _hasFirstStartFailed) = (whyHung, _hangWatch.MayGiveUp);
             return;
         }
         _completedOrder = order;
         _orderWork.LastError = null;
-        if (order is not (StopManaging or StayStopped))
+        // In a takeover, the next order comes at once. It would interrupt the check, and then need a new session.
+        var awaitsNextOrder = isNew && order is DetachReplica or Promote;
+        if (!awaitsNextOrder && order is not (StopManaging or StayStopped))
             await _runner.RunUpkeepAsync(order, cancellationToken);
     }
 

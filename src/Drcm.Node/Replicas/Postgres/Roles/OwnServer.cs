@@ -22,6 +22,9 @@ internal sealed class OwnServer(
 {
     public const string IncompleteCopyMessage = "the copy is not complete yet; it needs a primary";
 
+    /// <summary>The newest detach, if it was for a takeover. Each order to follow begins with another one.</summary>
+    private ReplicaDetach? _takeoverDetach;
+
     public DatabaseServer Server { get; } =
         new(context.Files, text => context.Notice($"{context.Database}: {text}"))
         {
@@ -131,15 +134,23 @@ internal sealed class OwnServer(
             await ReplayPauses.EndAsync(await localSession.GetAsync(cancellationToken), cancellationToken);
         var end = acceptsNoSession
             ? await ClosedServer.EndAsync(cancellationToken)
-            : await new ReplicaDetach(context.Files).ReachAsync(
-                RunningOrThrow,
-                await localSession.GetAsync(cancellationToken),
-                cancellationToken
-            );
+            : await EndReceiverAsync(order, cancellationToken);
         RewindMarker.Remove();
         HistoryCheck.CheckDetached(order, end);
         HistoryCheck.CheckSetBack(end);
         return end;
+    }
+
+    /// <summary>Returns the end of the WAL once no more is received. The first commit after a takeover waits for this
+    /// replica to follow, so the answer to that takeover is used if it still holds.</summary>
+    private async Task<WalEnd> EndReceiverAsync(ReplicaOrder order, CancellationToken cancellationToken)
+    {
+        var (former, detach) = (order is Follow ? _takeoverDetach : null, new ReplicaDetach(context.Files));
+        _takeoverDetach = order is DetachReplica ? detach : null;
+        var (server, session) = (RunningOrThrow, await localSession.GetAsync(cancellationToken));
+        return former is not null && await former.ConfirmAsync(server, session, cancellationToken) is { } end
+            ? end
+            : await detach.ReachAsync(server, session, cancellationToken);
     }
 
     /// <summary>Whether the replica must restart to detach: it would not replay all its WAL, or cannot be asked whether

@@ -26,6 +26,30 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
         where pg_is_in_recovery()
         """;
 
+    private const string HasNotPassedQuery = "select 1 where pg_last_wal_replay_lsn() <= $1::pg_lsn";
+
+    private (Postmaster Server, long? Received, WalEnd End)? _reached;
+
+    /// <summary>Confirms the result of <see cref="ReachAsync"/> without a reload and a new connection. drcm must not
+    /// have named a primary since, because a receiver that is about to start would go unnoticed.</summary>
+    /// <returns>Null: the server has restarted, is no longer detached, or has got more WAL.</returns>
+    /// <exception cref="DatabaseException">The server does not answer, or somebody has promoted it.</exception>
+    public async Task<WalEnd?> ConfirmAsync(
+        Postmaster server,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_reached is not { } reached || reached.Server != server)
+            return null;
+        var state = await ReadReceiverAsync(session, cancellationToken);
+        var isSame =
+            state.IsDetached
+            && state.Received == reached.Received
+            && await session.AskAsync(HasNotPassedQuery, cancellationToken, WalText.Of(reached.End.Position)) is [_];
+        return isSame ? reached.End : null;
+    }
+
     /// <returns>The end of the flushed WAL, replayed or not. No more WAL is received until the settings name a
     /// primary.</returns>
     /// <exception cref="DatabaseException">The server does not answer, uses other settings, or somebody has promoted
@@ -59,7 +83,10 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
                     && after.Received == before.Received
                     && (isFromFiles || before.IncludesAllReceivedWal(end))
                 )
+                {
+                    _reached = (server, after.Received, end);
                     return end;
+                }
             }
             await Task.Delay(PollInterval, files.Time, cancellationToken);
         }

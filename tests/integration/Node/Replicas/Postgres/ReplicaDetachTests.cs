@@ -143,6 +143,27 @@ public sealed class ReplicaDetachTests
             await backup.DisposeAsync();
     }
 
+    [Fact]
+    public async Task ConfirmAsync_AfterADetach_HoldsUntilMoreIsReceived()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var replica = await primary.MakeStandbyAsync();
+        await using var session = await replica.OpenAsync();
+        var (detach, server) = (new ReplicaDetach(replica.Files), replica.Server.Running!);
+        replica.Settings.Write("", SyncList.Closed);
+        var end = await detach.ReachAsync(server, session, None);
+
+        Assert.Equal(end, await detach.ConfirmAsync(server, session, None));
+        Assert.Null(await detach.ConfirmAsync(server with { Id = 0 }, session, None));
+
+        replica.Settings.Write(primary.Address.ConnInfo("copy"), SyncList.Closed);
+        replica.Server.Reload();
+        await primary.AskAsync(Fill);
+        await replica.UntilAsync($"select pg_last_wal_receive_lsn() > '{WalText.Of(end.Position)}'", "t");
+        Assert.True(await ReachAsync(replica) > end);
+        Assert.Null(await detach.ConfirmAsync(server, session, None));
+    }
+
     private static async Task<WalEnd> ReachAsync(TestDatabase replica)
     {
         replica.Settings.Write("", SyncList.Closed);
