@@ -42,6 +42,23 @@ public sealed partial class HealthTests
         Assert.Equal(isOffered, health.Sentences[0].Contains("drcm cluster recover", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(100, "No quorum: n1 receives keep-alives from a majority of the voters, but reaches no leader")]
+    [InlineData(1500, "No quorum: n1 reaches no majority")]
+    public void Of_NoLeader_SaysWhetherAMajorityIsHeard(double heardMs, string start)
+    {
+        var status = Good with
+        {
+            Cluster = Good.Cluster with { HasQuorum = false, Leader = null },
+            Nodes = [Node("n1"), Node("n2") with { HeardMs = heardMs }, Node("n3")],
+        };
+
+        var health = Health.Of(status);
+
+        Assert.Equal(HealthLevel.Critical, health.Level);
+        Assert.StartsWith(start, health.Sentences[0], StringComparison.Ordinal);
+    }
+
     /// <summary>One node of a pair has lost the other: why does it not continue alone, and what helps?</summary>
     [Theory]
     [InlineData(

@@ -211,27 +211,30 @@ internal static class ClusterFindings
             ? $"bring the other node back. If it is lost for good: drcm node remove {ShellWords.Quoted(other.Name)}"
             : "bring the other node back";
 
-    /// <summary>A majority sends keep-alives to this node, and something is known that may keep a leader away.
-    /// </summary>
+    /// <summary>A majority sends keep-alives to this node, as it does during an election.</summary>
     private static bool LacksOnlyLeader(ClusterStatus status)
     {
         var (cluster, voters) = (status.Cluster, status.Nodes.Where(node => node.IsVoter).ToList());
         return status.LogWaiting is null
-            && voters.Exists(node => node.Doubt is not null)
             && voters.Count(node => node.Name == cluster.Node || node.HeardMs < cluster.DeadAfterMs) * 2 > voters.Count;
     }
 
-    private static Finding NoLeader(ClusterStatus status) =>
-        new(
+    private static Finding NoLeader(ClusterStatus status)
+    {
+        ImmutableArray<string> doubts = [.. status.Nodes.Select(node => node.Doubt).OfType<string>()];
+        return new(
             Critical,
             "no-quorum",
             [],
             $"No quorum: {status.Cluster.Node} receives keep-alives from a majority of the voters, "
-                + "but reaches no leader: "
-                + Names([.. status.Nodes.Select(node => node.Doubt).OfType<string>()])
+                + "but reaches no leader"
+                + (doubts.IsEmpty ? "" : $": {Names(doubts)}")
                 + OwnServers.Of(status),
-            "check these nodes, and the network to them"
+            doubts.IsEmpty
+                ? "wait for the election. If this lasts, check that TCP passes between the nodes"
+                : "check these nodes, and the network to them"
         );
+    }
 
     private static Incident Alone(ClusterStatus status, string node) =>
         new(
