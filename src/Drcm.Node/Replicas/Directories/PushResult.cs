@@ -14,8 +14,8 @@ internal enum PushOutcome
     /// <summary>The push began, but did not complete. It is repeated at the normal interval.</summary>
     Failed,
 
-    /// <summary>The push was cancelled, for example because the node lost its lease or the resource, or a handover ran
-    /// out of time. <c>drcm sync</c> counts it as a failure, but the cluster log does not record it.</summary>
+    /// <summary>The push was cancelled, for example because the node lost its lease or the resource.
+    /// <c>drcm sync</c> counts it as a failure, but the cluster log does not record it.</summary>
     Ended,
 }
 
@@ -32,7 +32,7 @@ internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome
 }
 
 /// <summary>Options of one push.</summary>
-/// <param name="Limit">A timeout shorter than the directory's in cm.cfg; null: that one.</param>
+/// <param name="Limit">Time of a handover for the pushes to all nodes; null: only the directory's timeout.</param>
 /// <param name="IsDryRun">Nothing is changed.</param>
 /// <param name="IsOverwriting">Replaces changes that only the other node has; they are set aside.</param>
 /// <param name="IsHandover">This is the last push before a planned move. Its result is reported to the cluster log even

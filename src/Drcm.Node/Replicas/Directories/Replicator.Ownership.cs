@@ -12,6 +12,10 @@ namespace Drcm.Node.Replicas.Directories;
 /// identifies one ownership.</content>
 internal sealed partial class Replicator
 {
+    /// <summary>How long a move waits beyond <c>handover</c>, so that the log can record a push that timed out.
+    /// </summary>
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
+
     /// <summary>Prepares the start of a resource: ends all incoming pushes of its directories, and records on disk that
     /// this node now writes to them.</summary>
     /// <returns>Why the resource may not start; null: it may.</returns>
@@ -69,7 +73,7 @@ internal sealed partial class Replicator
                 continue;
             // Without this record, the next push to this node sets files aside.
             BestEffort.Do(() => _history.Records.Stopping(CopyPlace.Of(row), owner.Token));
-            using var timeout = new CancellationTokenSource(row.Handover, _time);
+            using var timeout = new CancellationTokenSource(row.Handover + ReportTimeout, _time);
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             await PushToAllAsync(
                 state,

@@ -196,7 +196,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            await schedule.Busy.WaitAsync(ended);
+            using var timeout = new CancellationTokenSource(options.Limit ?? Timeout.InfiniteTimeSpan, _time);
+            using var limited = CancellationTokenSource.CreateLinkedTokenSource(ended, timeout.Token);
+            await schedule.Busy.WaitAsync(limited.Token);
             try
             {
                 foreach (var target in targets)
@@ -204,7 +206,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                     var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);
                     if (!options.IsDryRun)
                         schedule.Begin(target, token, epoch);
-                    var result = await _pusher!.RunAsync(row, to, token, options, ended);
+                    var result = await _pusher!.RunAsync(row, to, token, options, limited.Token);
+                    if (result.Outcome == PushOutcome.Ended && timeout.IsCancellationRequested)
+                        result = result with { Outcome = PushOutcome.Failed, Detail = OutOfTime(row) };
                     results.Add(result);
                     if (options.IsDryRun)
                         continue;
@@ -268,6 +272,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             detail
         );
     }
+
+    private static string OutOfTime(ReplicationDefinition row) =>
+        $"it was not complete after {row.Handover.TotalSeconds:0} s; raise handover in [CM_REPLICATION]";
 
     private bool TryRecordOwnership(CopyName name, LogIndex token) =>
         BestEffort.Do(() => _history.Writing(name, token), why => LogNotNoted(name.Name, why));

@@ -30,29 +30,27 @@ public sealed class ListPushTests : IDisposable
     private static readonly CopyName List = new("testfs", IsList: true);
     private static readonly SyncRequest Request = new("testfs", Primary: "a", Backup: "b");
 
-    private static readonly ClusterDefinition Definition = CmConfigReader
-        .Read(
-            """
-            [CM_SERVER]
-            [CM_CRONTABS]
-            jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /etc/drcm/resources/crontab.sh
-            [CM_IPADDRS]
-            web, 192.0.2.9, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-            [CM_NODE]
-            nodename = a
-            hostname = a
-            keep_alive_ip = 192.0.2.1
-            node_floating_ip_addrs = web
-            node_crontabs = jobs
-            [CM_NODE]
-            nodename = b
-            hostname = b
-            keep_alive_ip = 192.0.2.2
-            node_backup_floating_ip_addrs = a:web
-            node_backup_crontabs = a:jobs
-            """
-        )
-        .Definition!;
+    private const string Configuration = """
+        [CM_SERVER]
+        [CM_CRONTABS]
+        jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /etc/drcm/resources/crontab.sh
+        [CM_IPADDRS]
+        web, 192.0.2.9, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+        [CM_NODE]
+        nodename = a
+        hostname = a
+        keep_alive_ip = 192.0.2.1
+        node_floating_ip_addrs = web
+        node_crontabs = jobs
+        [CM_NODE]
+        nodename = b
+        hostname = b
+        keep_alive_ip = 192.0.2.2
+        node_backup_floating_ip_addrs = a:web
+        node_backup_crontabs = a:jobs
+        """;
+
+    private static readonly ClusterDefinition Definition = CmConfigReader.Read(Configuration).Definition!;
 
     private readonly TemporaryDirectory _directory = new();
     private readonly Wire _wire = new();
@@ -143,6 +141,46 @@ public sealed class ListPushTests : IDisposable
         Assert.Equal("push 7\n", await File.ReadAllTextAsync(_directory["pushed"], Test));
     }
 
+    [Fact]
+    public async Task HandOver_RowRunsOutOfTime_IsReportedAsAFailure()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/rsync") && File.Exists("/usr/bin/ssh"), "needs rsync and ssh");
+        var row = $"www, ip:web, {_directory.Make("www")}, mirror, handover=600, key={_directory.Write("id", "")}";
+        _directory.Write("www/file", "");
+        var definition = CmConfigReader.Read($"{Configuration}\n[CM_REPLICATION]\n{row}").Definition!;
+        var state = Task.FromResult(State(SlotPhase.Revoked) with { Definition = definition });
+        var (clock, gates, silent) = (new ManualTimers(), new PushGates(_directory["a"], ""), new Wire());
+        silent.Serve(0, (_, cancelled) =>
+            {
+                clock.Fire(TimeSpan.FromSeconds(600));
+                return ValueTask.FromCanceled<ReadOnlyMemory<byte>>(cancelled);
+            });
+        var safety = new DataSafety(_directory.Root);
+        var receiver = new PushReceiver(A, new Wire { Other = silent }, _ownBook, gates, safety, () => state);
+        var reported = new List<(bool IsComplete, string Detail)>();
+        using var replicator = new Replicator(A, _ownBook, gates, clock, NullLogger<Replicator>.Instance);
+        replicator.Connect(
+            () => state,
+            (push, cancelled) =>
+            {
+                cancelled.ThrowIfCancellationRequested();
+                reported.Add((push.IsComplete, push.Detail));
+                return Task.FromResult(true);
+            },
+            receiver,
+            new Pusher(A, _ownBook, receiver, null!, null!, null!, clock),
+            null!
+        );
+        replicator.Follow(definition);
+        replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
+        _ownBook.Writing(new CopyName("www", IsList: false), new LogIndex(7));
+
+        await replicator.HandOverAsync(Stop(Web, 7), Test);
+
+        const string why = "it was not complete after 600 s; raise handover in [CM_REPLICATION]";
+        Assert.Equal((false, $"last push before the handover: {why}"), Assert.Single(reported));
+    }
+
     private static ActionRequest Stop(ResourceId resource, long token) =>
         new(
             1,
@@ -178,6 +216,20 @@ public sealed class ListPushTests : IDisposable
                 }
             ),
         };
+
+    /// <summary>Timers that fire when the test names their duration.</summary>
+    private sealed class ManualTimers : TimeProvider
+    {
+        private readonly Dictionary<TimeSpan, Action> _timers = [];
+
+        public void Fire(TimeSpan duration) => _timers[duration]();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _timers[dueTime] = () => callback(state);
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
+    }
 
     /// <summary>Sends requests directly to the handler of the other end.</summary>
     private sealed class Wire : IPeerRequests
