@@ -66,6 +66,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         if (Directory.Exists(restored.Path))
             SetAsideFormerData(restored.Path, isUnused ? FormerData.Unused : BeforeRestore);
         settings.Restore();
+        new RewindMark(_files).Remove();
         context.StateFile.AdoptName(name);
         File.Delete(_offerFile);
     }

@@ -30,6 +30,7 @@ public sealed class RestoredExchangeTests
         var exchange = new RestoredExchange(context);
         var loss = new Promotion(new LogIndex(1), node, exchange.Offer(restored), new WalEnd(1, 0));
         await own.Server.StopAsync(TestContext.Current.CancellationToken);
+        new RewindMark(own.Files).Set(loss.At);
         if (wasInterrupted)
             await SiblingFolders.SwapAsync(own.Files.Owner, data, restored);
 
@@ -43,6 +44,7 @@ public sealed class RestoredExchangeTests
         var former = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(data)!, $"*{KeptData.Replaced}*"));
         Assert.True(File.Exists($"{former}/PG_VERSION"));
         Assert.Equal((former, null), own.Kept().Select(item => (item.Path, item.Until)).Single());
+        Assert.False(new RewindMark(own.Files).IsSet);
         Assert.Empty(context.Folders.All);
     }
 }
