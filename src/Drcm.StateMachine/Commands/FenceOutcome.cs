@@ -23,6 +23,9 @@ public readonly record struct FenceOutcome(FenceEnd End, string Why)
     public static FenceOutcome Ended { get; } = new(FenceEnd.Ended, "");
 
     public static FenceOutcome StorageCut { get; } = new(FenceEnd.StorageCut, "");
+
+    /// <summary>Resources that a storage cut does not release, because they are on other disks; null: none.</summary>
+    public ImmutableSortedSet<ResourceId>? Uncut { get; init; }
 }
 
 /// <summary>A node to be fenced now, by the node that leads.</summary>

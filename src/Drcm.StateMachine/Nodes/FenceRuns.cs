@@ -49,6 +49,8 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
         _running = null;
         if (outcome.End != FenceEnd.NotReached)
             _reached.Enqueue((step.Node, now));
+        if (outcome.Uncut is { } uncut)
+            step = step with { OnStorage = step.OnStorage.RemoveAll(slot => uncut.Contains(slot.Resource)) };
         var isCutOff = outcome.End == FenceEnd.StorageCut && !step.OnStorage.IsEmpty;
         var whyNot = outcome.End switch
         {

@@ -313,6 +313,20 @@ public sealed class FencingStories
         Assert.Equal("", world.Violation);
     }
 
+    [Fact]
+    public void AgentCutsOffOnlyOtherDisks_TheFileSystemWaits()
+    {
+        var world = Settled("fence_scsi, devices=/dev/sdb", withDisk: true);
+        var disk = new SlotId(new ResourceId(ResourceKind.Filesystem, "disk3"), Owner);
+        world.FenceAgent = _ => FenceOutcome.StorageCut with { Uncut = [disk.Resource] };
+        foreach (var other in world.Hosts.Keys.Where(h => h != Owner))
+            world.Network.Cut(Owner, other, TimeSpan.FromHours(1));
+
+        world.RunFor(Soon);
+
+        Assert.Equal(SlotPhase.Unknown, world.Truth.Slots[disk].Phase);
+    }
+
     private static string Ask(World world, Command command)
     {
         var leader = world.Hosts[world.Log.Leader!.Value];

@@ -13,10 +13,17 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
     private const int StatusOff = 2;
 
     private readonly AgentMetadataCache _metadata = new(self, runner);
+    private volatile ClusterDefinition? _definition;
+
+    public FencedDisks Disks { get; init; } = new(root: "");
 
     /// <summary>Asks the agents of a new configuration for their metadata, so that it is there when a node has to be
     /// fenced.</summary>
-    public void Follow(ClusterDefinition definition) => _ = Means(definition);
+    public void Follow(ClusterDefinition definition)
+    {
+        _definition = definition;
+        _ = Means(definition);
+    }
 
     /// <summary>How this host would fence the others, as far as their agents have answered.</summary>
     public ImmutableArray<FenceMeans> Means(ClusterDefinition definition) =>
@@ -42,6 +49,15 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
                 $"{step.Agent.Agent} only cuts {step.Node} off its storage, which releases none of these resources: "
                     + "its host still runs"
             );
+        var uncut =
+            facts.Reach == FenceReach.Storage && _definition is { } definition
+                ? Disks.Uncut(definition, self, step.Agent)
+                : null;
+        if (uncut is not null && step.OnStorage.All(slot => uncut.Contains(slot.Resource)))
+            return NotReached(
+                $"devices= of {step.Agent.Agent} lacks the disk of {step.OnStorage[0].Resource}; "
+                    + $"add it to the fence line of {step.Node}"
+            );
         step = step with { Agent = AsyncOptions.LeftOut(step.Agent, facts) };
         var action = step.Agent.Reboots ? "reboot" : "off";
         if (!facts.Knows(action))
@@ -62,7 +78,7 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
                     $"the agent reports success, but its status is on, not off (exit {StatusOff})"
                 );
         }
-        return facts.Reach == FenceReach.Storage ? FenceOutcome.StorageCut : FenceOutcome.Ended;
+        return facts.Reach == FenceReach.Storage ? FenceOutcome.StorageCut with { Uncut = uncut } : FenceOutcome.Ended;
     }
 
     /// <summary>Call after a failure. Its exit code is the same whether the device refused or never answered, so this

@@ -4,6 +4,7 @@ using Drcm.Node.Protection.Fencing;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -107,6 +108,52 @@ public sealed class FenceAgentsTests : IDisposable
         );
 
         Assert.Equal(FenceOutcome.StorageCut, await FenceAsync(Step(agent) with { OnStorage = [Disk] }, Test));
+    }
+
+    /// <summary>The volume dm-0 is on sdb1, which has the label data.</summary>
+    [Theory]
+    [InlineData("LABEL=data", "/dev/sdb", true)]
+    [InlineData("LABEL=data", "/dev/sdc", false)]
+    [InlineData("/dev/vg/data", "/dev/sdb", true)]
+    [InlineData("/dev/vg/data", "/dev/sdc", false)]
+    [InlineData("/dev/vg/inactive", "/dev/sdc", true)]
+    [InlineData("LABEL=data", "/dev/sdc /dev/unknown", true)]
+    public async Task Off_DiskHasAnotherName_CountsUnlessTheKernelContradicts(string source, string devices, bool isCut)
+    {
+        string[] folders = ["sdb/device", "sdb/slaves", "sdb/sdb1", "sdc/device", "sdc/slaves", "dm-0/slaves/sdb1"];
+        foreach (var folder in folders.Select(f => $"sys/class/block/{f}").Append("dev/vg").Append("dev/disk/by-label"))
+            Directory.CreateDirectory(_directory[folder]);
+        string[] files = ["dev/sdb", "dev/sdb1", "dev/sdc", "dev/dm-0", "sys/class/block/sdb/sdb1/partition"];
+        foreach (var file in files)
+            _directory.Write(file, "");
+        File.CreateSymbolicLink(_directory["sys/class/block/sdb1"], "sdb/sdb1");
+        File.CreateSymbolicLink(_directory["dev/disk/by-label/data"], "../../sdb1");
+        File.CreateSymbolicLink(_directory["dev/vg/data"], "../dm-0");
+        var text = $"""
+            [CM_SERVER]
+            [CM_FILESYSTEMS]
+            data, {source}, /srv/data, /etc/drcm/resources/nfs.sh
+            [CM_OPTIONS]
+            filesystem:data, exclusive=yes
+            [CM_NODE]
+            nodename = n3
+            hostname = n3
+            keep_alive_ip = 192.0.2.3
+            node_filesystems = data
+            [CM_NODE]
+            nodename = n1
+            hostname = n1
+            keep_alive_ip = 192.0.2.1
+            node_backup_filesystems = n3:data
+            """;
+        var agents = new FenceAgents(new NodeId("n1"), new ScriptRunner()) { Disks = new(_directory.Root) };
+        agents.Follow(CmConfigReader.Read(text).Definition!);
+        var agent = Agent(Device, "<action name='on' on_target='1' automatic='1'/><action name='off'/>");
+
+        var outcome = await agents.FenceAsync(Step(agent, $"devices={devices}") with { OnStorage = [Disk] }, Test);
+
+        var why = $"devices= of {agent} lacks the disk of filesystem:data; add it to the fence line of n3";
+        Assert.Equal(isCut ? FenceOutcome.StorageCut : new FenceOutcome(FenceEnd.NotReached, why), outcome);
     }
 
     [Fact]

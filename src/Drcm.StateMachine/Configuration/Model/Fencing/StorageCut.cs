@@ -9,15 +9,30 @@ public static class StorageCut
     /// <summary>Exclusive file systems on that storage, and the resources that name one of them in <c>with</c>. Other
     /// users are only guessed. That is enough for a start order, but here a wrong guess would make a resource run on
     /// two nodes. Addresses are never released, because the host still answers for them.</summary>
-    public static ImmutableSortedSet<ResourceId> Releases(ClusterDefinition definition, FenceDefinition fence)
+    /// <param name="elsewhere">File systems that a host has found on other disks than those of the agent.</param>
+    public static ImmutableSortedSet<ResourceId> Releases(
+        ClusterDefinition definition,
+        FenceDefinition fence,
+        params IReadOnlyCollection<ResourceId> elsewhere
+    )
     {
         var mounts = definition
             .Resources.OfType<FilesystemDefinition>()
-            .Where(f => f.IsExclusive && IsOn(fence, f.Source))
+            .Where(f => f.IsExclusive && IsOn(fence, f.Source) && !elsewhere.Contains(f.Id))
             .Select(f => f.Id)
             .ToArray();
         return [.. mounts, .. UsersOf(definition, mounts)];
     }
+
+    /// <summary>The disks in the agent's option <c>devices</c>; empty if the agent chooses them.</summary>
+    public static string[] Devices(FenceDefinition fence) =>
+        fence.Option("devices")?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>The file systems that a node may mount. On other hosts, their sources may name other disks.</summary>
+    public static IEnumerable<FilesystemDefinition> MountableOn(ClusterDefinition definition, NodeId node) =>
+        definition
+            .Resources.OfType<FilesystemDefinition>()
+            .Where(f => definition.Nodes.Any(n => n.Id == node && ReleaseRules.MayRun(n, f.Id)));
 
     /// <summary>The resources that name one of the file systems in <c>with</c>, without addresses.</summary>
     public static IEnumerable<ResourceId> UsersOf(
@@ -41,7 +56,8 @@ public static class StorageCut
     }
 
     /// <summary>True if the source is a block device that may be among the agent's <c>devices</c>. Logical volumes,
-    /// multipath devices and labels do not name their disk, so they count as being on it.</summary>
+    /// multipath devices and labels do not name their disk, so they count as being on it, unless the kernel of
+    /// the node that fences shows otherwise.</summary>
     private static bool IsOn(FenceDefinition fence, string source)
     {
         source = DiskTag.Of(source)?.Path ?? source;
@@ -50,7 +66,7 @@ public static class StorageCut
         var directory = source[..(source.LastIndexOf('/') + 1)];
         if (directory != "/dev/" && !directory.StartsWith("/dev/disk/", StringComparison.Ordinal))
             return true;
-        var listed = fence.Option("devices")?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) ?? [];
+        var listed = Devices(fence);
         return Array.TrueForAll(listed, d => d[..(d.LastIndexOf('/') + 1)] != directory)
             || Array.Exists(listed, d => IsPartOf(d, source));
     }
