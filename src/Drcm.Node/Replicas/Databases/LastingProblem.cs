@@ -1,9 +1,11 @@
+using System.Text.RegularExpressions;
+
 namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>Debounces a problem of this node's database server for <c>LocalReplica</c>, which polls it: reports it only
 /// after it has lasted for <see cref="Timeout"/>. During a takeover, connections fail and are retried, which should
 /// alarm nobody.</summary>
-internal sealed class LastingProblem(TimeProvider time)
+internal sealed partial class LastingProblem(TimeProvider time)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -11,7 +13,7 @@ internal sealed class LastingProblem(TimeProvider time)
     private (string? Text, long Since) _seen;
 
     /// <summary>The problem to report; null: there is none. Each new text is an event in the cluster log, so it
-    /// replaces another only when it has lasted itself, and differs in more than digits.</summary>
+    /// replaces another only when it has lasted itself, and differs in more than numbers.</summary>
     public string? Text { get; private set; }
 
     /// <summary>Whether there has been a problem for twice the timeout. Its cause may have been repaired since the last
@@ -23,18 +25,28 @@ internal sealed class LastingProblem(TimeProvider time)
     /// <returns>Whether <see cref="Text"/> has changed.</returns>
     public bool See(string? problem)
     {
-        if (problem != _seen.Text)
-            _seen = (problem, time.GetTimestamp());
+        var wording = WithoutNumbers(problem);
+        if (wording != _seen.Text)
+            _seen = (wording, time.GetTimestamp());
         if (problem is null)
             _fineAt = time.GetTimestamp();
         else if (time.GetElapsedTime(Text is null ? _fineAt : _seen.Since) < Timeout)
             return false;
-        if (WithoutDigits(problem) == WithoutDigits(Text))
+        if (wording == WithoutNumbers(Text))
             return false;
         Text = problem;
         return true;
     }
 
-    private static string? WithoutDigits(string? text) =>
-        text is null ? null : string.Concat(text.Where(c => !char.IsDigit(c)));
+    private static string? WithoutNumbers(string? text) =>
+        text is null ? null : NameOrNumber().Replace(text, "${name}");
+
+    /// <summary>The digits of a name, such as <c>n2</c> or <c>db-2</c>, are no number. Those of a timestamp in the name
+    /// of a folder are.</summary>
+    [GeneratedRegex(
+        @"(?<name>[a-z]-?[0-9]{1,3}\b)|[0-9]+",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 30_000
+    )]
+    private static partial Regex NameOrNumber();
 }

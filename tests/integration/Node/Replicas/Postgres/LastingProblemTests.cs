@@ -23,6 +23,23 @@ public sealed class LastingProblemTests
         Assert.Equal("-------eeeeeeeeeeeffffff11111111-", told);
     }
 
+    [Theory]
+    [InlineData("it is # MB behind", "it is 15 MB behind")]
+    [InlineData("n2 does not answer", "n2 does not answer")]
+    public void See_AnotherProblemWithDigits_ReplacesTheFormerOne(string next, string expected)
+    {
+        var clock = new Seconds();
+        var problem = new LastingProblem(clock);
+
+        for (; clock.Now < 30; clock.Now++)
+        {
+            var text = clock.Now < 10 ? "n1 does not answer" : next;
+            _ = problem.See(text.Replace("#", $"{clock.Now}", StringComparison.Ordinal));
+        }
+
+        Assert.Equal(expected, problem.Text);
+    }
+
     [Fact]
     public void IsOld_ProblemLasts_OnlyAWhileAfterItWasTold()
     {
