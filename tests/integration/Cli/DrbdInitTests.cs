@@ -102,6 +102,23 @@ public sealed class DrbdInitTests
     }
 
     [Fact]
+    public async Task Init_UndoFailsToo_ShowsBothErrors()
+    {
+        var result = await RunAsync(
+            (node, order) =>
+                node == "n2" && order.Step != DiskStep.Look
+                    ? new DiskHost(node, $"{order.Step} failed")
+                    : Answer(node, order),
+            "--yes"
+        );
+
+        Assert.Equal(
+            (1, "drcm: n2: Create failed\ndrcm: the setup could not be undone: n2: Undo failed\n"),
+            (result.Exit, result.Errors)
+        );
+    }
+
+    [Fact]
     public async Task Init_OneAnswerIsLost_AsksAgainAndUndoesNothing()
     {
         var asked = 0;

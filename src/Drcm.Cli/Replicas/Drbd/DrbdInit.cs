@@ -102,12 +102,20 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWr
         {
             await work();
         }
-        catch (ControlException)
+        catch (ControlException first)
         {
-            // A host that cannot be asked must not keep its peer from undoing its part.
-            await Task.WhenAll(
-                setup.Hosts.Select(h => CompleteStepAsync(h.Node, DiskStep.Undo, setup, CancellationToken.None))
-            );
+            try
+            {
+                // A host that cannot be asked must not keep its peer from undoing its part.
+                await Task.WhenAll(
+                    setup.Hosts.Select(h => CompleteStepAsync(h.Node, DiskStep.Undo, setup, CancellationToken.None))
+                );
+            }
+            catch (ControlException undo)
+            {
+                var both = $"{first.Text}\ndrcm: the setup could not be undone: {undo.Message}";
+                throw new ControlException(both, undo.Remedy, undo.Code);
+            }
             throw;
         }
     }
