@@ -13,6 +13,9 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {
+    /// <summary>Most lines that wait for a disk, which may never return.</summary>
+    private const int UnmountedMax = 64;
+
     private readonly Lock _lock = new();
 
     /// <summary>Where the links of the present data lead. A folder that contains such a target is not deleted, because
@@ -42,7 +45,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     public void Release(string path)
     {
         lock (_lock)
-            Write(record, All.RemoveAll(f => f.Path == path));
+            Write(record, StillRecorded().RemoveAll(f => f.Path == path));
     }
 
     /// <summary>Makes an empty folder for the owner of the data.</summary>
@@ -66,7 +69,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     {
         var folder = OwnFolder.At(path, until) with { Parts = [.. parts.Select(p => OwnFolder.At(p, until))] };
         lock (_lock)
-            Write(record, All.RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
+            Write(record, StillRecorded().RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
     }
 
     /// <summary>Deletes those of the recorded folders that are chosen. What cannot be deleted stays recorded.</summary>
@@ -88,6 +91,19 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
             }
         }
     }
+
+    /// <summary>The lines that a new record keeps.</summary>
+    private ImmutableArray<OwnFolder> StillRecorded()
+    {
+        var all = Read(record);
+        return [.. all.Where((f, index) => f.IsThere || (all.Length - index <= UnmountedMax && MayBeUnmounted(f)))];
+    }
+
+    /// <summary>Whether the parent folder is missing or empty. Without a birth time, a line that is kept could match a
+    /// later folder of somebody else.</summary>
+    private static bool MayBeUnmounted(OwnFolder folder) =>
+        folder.Birth != 0
+        && BestEffort.Read(() => Directory.GetFileSystemEntries(Path.GetDirectoryName(folder.Path)!) is [], true);
 
     /// <summary>Whether a disk is mounted in the folder, somebody has started a server on it, or the present data need
     /// it.</summary>

@@ -110,6 +110,21 @@ public sealed class OwnFoldersTests : IDisposable
     }
 
     [Fact]
+    public void Make_AnotherDiskIsAway_ForgetsOnlyFoldersThatAreGone()
+    {
+        var disk = _directory.Make("disk");
+        var away = Folders.Make(_directory["disk/wal"]);
+        Assert.SkipWhen(Folders.All[0].Birth == 0, "needs birth times");
+        Directory.Delete(Folders.Make(_directory["gone"]));
+        Directory.Move(disk, _directory["unmounted"]);
+        Directory.CreateDirectory(disk);
+
+        var later = Folders.Make(_directory["later"]);
+
+        Assert.Equal([away, later], OwnFolders.Read(_directory["record"]).Select(f => f.Path));
+    }
+
+    [Fact]
     public void Make_NameIsTaken_LeavesThatFolder()
     {
         var site = _directory.Make("main.kept");
