@@ -17,6 +17,11 @@ internal static class CheckCommand
 
     public static Command Create()
     {
+        var file = new Argument<string?>("FILE")
+        {
+            Description = "the file to check, in place of --config",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var config = CommonOptions.Config();
         var json = CommonOptions.Json();
         var node = new Option<string>("--node")
@@ -31,6 +36,7 @@ internal static class CheckCommand
         };
         var command = new Command("check", "report every problem of a configuration file, and its time budget")
         {
+            file,
             config,
             node,
             cluster,
@@ -39,7 +45,7 @@ internal static class CheckCommand
         command.SetBody(
             (parsed, cancellationToken) =>
                 RunAsync(
-                    parsed.GetRequiredValue(config),
+                    PathOf(parsed, file, config),
                     parsed.GetValue(node),
                     parsed.GetValue(cluster),
                     parsed.GetValue(json),
@@ -48,6 +54,23 @@ internal static class CheckCommand
         );
         return command;
     }
+
+    private static string PathOf(ParseResult parsed, Argument<string?> file, Option<string> config) =>
+        parsed.GetValue(file) switch
+        {
+            null => parsed.GetRequiredValue(config),
+            ['-', ..] option => throw new ControlException(
+                $"there is no option {option}",
+                "see drcm config check --help",
+                ExitCodes.Usage
+            ),
+            _ when parsed.GetResult(config) is { Implicit: false } => throw new ControlException(
+                "config check takes one file",
+                "give either FILE or --config",
+                ExitCodes.Usage
+            ),
+            var path => path,
+        };
 
     private static async Task<int> RunAsync(
         string path,

@@ -12,6 +12,7 @@ public sealed class WrongFileTests : IDisposable
 
     [Theory]
     [InlineData("config", "check", "--config")]
+    [InlineData("config", "check")]
     [InlineData("status", "--config")]
     [InlineData("simulate", "--each", "--state")]
     public async Task Command_FileWithoutEnd_IsRefused(params string[] words)
@@ -24,6 +25,21 @@ public sealed class WrongFileTests : IDisposable
 
         Assert.NotEqual(0, result.Exit);
         Assert.Contains("is larger than", result.Output + result.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("a.cfg --config b.cfg", "takes one file")]
+    [InlineData("--clutser", "--clutser")]
+    public async Task ConfigCheck_TwoFilesOrAnUnknownOption_IsAUsageError(string words, string says)
+    {
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["config", "check", .. words.Split(' ')],
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal(2, result.Exit);
+        Assert.Contains(says, result.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
