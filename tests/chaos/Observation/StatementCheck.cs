@@ -43,7 +43,7 @@ internal sealed class StatementCheck(ClusterOfHosts cluster, AddressAsker client
             [
                 "env",
                 $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
-                TestPrograms.Cli,
+                .. TestPrograms.CliWords,
                 "audit",
                 "--outages",
                 "--json",

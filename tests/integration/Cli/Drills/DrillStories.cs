@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Drcm.Cli.Changing.Drills;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Drills;
@@ -172,7 +173,7 @@ public sealed class DrillStories : IDisposable
             "env",
             [
                 "--default-signal=INT",
-                RunProgram.Drcm,
+                .. TestPrograms.CliWords,
                 .. Drill,
                 "--hold",
                 "1h",

@@ -106,7 +106,7 @@ internal sealed class JoinSite : IAsyncDisposable
                             $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
                             "bash",
                             "-euc",
-                            $"drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{script}",
+                            $"drcm() {{ {TestPrograms.CliCommand} \"$@\"; }}\n{script}",
                         ],
                         limit
                     ),
