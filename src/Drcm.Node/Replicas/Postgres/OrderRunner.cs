@@ -211,6 +211,7 @@ internal sealed class OrderRunner
     private void ForgetReplica()
     {
         new FormerServer(_context).Forget();
+        new RewindMark(_context.Files).Remove();
         _context.StateFile.BeginAnew();
         _context.Settings.Forget();
         _context.Agreement.Forget();

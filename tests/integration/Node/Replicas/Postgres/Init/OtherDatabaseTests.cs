@@ -41,8 +41,10 @@ public sealed class OtherDatabaseTests
             var report = await driver.UntilAsync(_ => driver.HasOtherDatabase && driver.Problem() is not null);
             Assert.Contains("run drcm postgres reinit shop n2", driver.Problem(), StringComparison.Ordinal);
             Assert.Equal((ReplicaRole.Down, false), (report.Role, report.IsSilent));
+            new RewindMark(own.Files).Set(Begin);
             driver.Take(new StopManaging(LogIndex.None));
             await driver.UntilAsync(_ => driver.HasStopped);
+            Assert.False(new RewindMark(own.Files).IsSet);
         }
 
         Assert.Equal((server, "7"), (own.Server.Running?.Id, await own.AskAsync("select i from wages")));
