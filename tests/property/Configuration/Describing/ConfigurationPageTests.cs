@@ -35,10 +35,11 @@ public sealed partial class ConfigurationPageTests
             This page lists every key of `[CM_SERVER]` and `[CM_NODE]` in `/etc/drcm/cm.cfg`.
             [Resources and options](configuration-resources.md) has the other sections.
             `drcm cluster init` writes the first file, and `drcm config template` prints a sample with comments.
-            `drcm config check` reports problems in your file. cm.cfg(5) has the grammar.
+            `drcm config check` reports problems in your file. `man cm.cfg` describes the syntax.
+            The file is the same on all nodes, and cannot include other files.
             {Counts}
-            `udpport`, `tcpport` and the first `keep_alive_ip` change only by
-            [an edit on every node](howto.md#edit-the-file-on-every-node).
+            To change `udpport`, `tcpport` or the first `keep_alive_ip`,
+            [edit the file on every node](howto.md#edit-the-file-on-every-node).
 
             ## Examples
 
@@ -68,7 +69,8 @@ public sealed partial class ConfigurationPageTests
 
             ## Resources
 
-            Each row begins with a nickname. {ShortRow.Remark} See [floating addresses](addresses.md).
+            Each row begins with a nickname, which is your name for the resource. {ShortRow.Remark}
+            See [floating addresses](addresses.md).
             `drcm config check` refuses more than 1,000 addresses with the same home node.
 
             | section and columns | meaning | node keys, instead of `nodes=` |
@@ -172,7 +174,7 @@ public sealed partial class ConfigurationPageTests
             page.Append($"\nAccepted, but ignored: {Names(table.Reserved)}.\n");
         if (table.Rows.Any(k => k.IsOriginal))
             page.Append(
-                "\nNot in the DataReel Cluster Manager: "
+                "\nNew since the DataReel Cluster Manager: "
                     + $"{Names(table.Rows.Where(k => !k.IsOriginal).Select(k => k.Name))}.\n"
             );
     }

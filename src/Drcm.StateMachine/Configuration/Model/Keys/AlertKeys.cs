@@ -17,7 +17,7 @@ internal static class AlertKeys
             "",
             r => r.Name,
             (r, value) => r with { Name = value },
-            "Name of the row in events and in drcm alerts, in place of its target.",
+            "Label that events and drcm alerts show instead of the recipient's address.",
             "name=pager"
         ),
         new ConfigKey<AlertRow, ImmutableArray<string>>("to", FeatureLevel.First)
@@ -93,7 +93,7 @@ internal static class AlertKeys
             "",
             r => r.Url,
             (r, value) => r with { Url = value },
-            "webhook: where the JSON of an incident is sent by POST.",
+            "webhook: the URL to which drcm posts each alert as JSON.",
             "url=https://alerts.example.com/drcm"
         ),
         Key(
@@ -102,7 +102,7 @@ internal static class AlertKeys
             "",
             r => r.SecretFile,
             (r, value) => r with { SecretFile = value },
-            "webhook: file with the key of the signature, which the receiver has as well.",
+            "webhook: file with the shared secret that signs each request.",
             "secret_file=/etc/drcm/.auth/webhook"
         ),
         Key(

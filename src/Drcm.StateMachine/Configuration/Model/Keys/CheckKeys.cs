@@ -19,25 +19,25 @@ internal static class CheckKeys
             TimeSpan.FromSeconds(1),
             c => c.Interval,
             (c, value) => c with { Interval = value },
-            "Time from one run of the check (a look) to the next. It is also the time limit of a look, but the "
-                + "limit is never less than a second. A look that exceeds the limit is bad."
+            "Time between two runs of the check. A run fails if it takes longer than this time, but it always "
+                + "gets at least one second."
         ),
         Key(
             "fall",
-            KeyTypes.Number("looks", 1, CountMax),
+            KeyTypes.Number("runs", 1, CountMax),
             2,
             c => c.Fall,
             (c, value) => c with { Fall = value },
-            "Failures in a row after which the check is bad. If the checked unit or process ends, the check is bad "
-                + "at once."
+            "Number of consecutive failures that make the check bad. If the checked unit or process ends, the "
+                + "check is bad at once."
         ),
         Key(
             "rise",
-            KeyTypes.Number("looks", 1, CountMax),
+            KeyTypes.Number("runs", 1, CountMax),
             2,
             c => c.Rise,
             (c, value) => c with { Rise = value },
-            "Successes in a row after which the check is good again."
+            "Number of consecutive successes that make the check good again."
         ),
         Key(
             "weight",
@@ -45,8 +45,8 @@ internal static class CheckKeys
             1,
             c => c.Weight,
             (c, value) => c with { Weight = value },
-            "Weight of this check in the choice of a node. A resource prefers the node where the weights of its "
-                + "good checks have the greatest sum."
+            "How much this check counts. drcm adds up the weights of the good checks on each node, and prefers "
+                + "the node with the highest sum."
         ),
     ];
 

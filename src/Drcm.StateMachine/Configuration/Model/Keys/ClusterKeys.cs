@@ -67,7 +67,8 @@ internal static class ClusterKeys
             ConfigDefaults.DeadNodeCount,
             d => TimingRules.DeadNodeCount(d.Timing),
             (d, value) => d with { Timing = d.Timing with { DeadAfter = DeadAfter(d, value) } },
-            "A node is dead after this many intervals of silence: by default after 1.5 seconds. Use 3 or more.",
+            "A node is declared dead after this many keep-alive intervals without an answer. By default, this "
+                + "failure timeout is 1.5 seconds. Use 3 or more.",
             "dead_node_count = 15",
             readFor: DeadNodeCount,
             isFatal: false,
@@ -76,10 +77,10 @@ internal static class ClusterKeys
         Key(
             "lease_ms",
             KeyTypes.Milliseconds,
-            new(d => TimingRules.DefaultLease(d.Timing.DeadAfter), "two thirds of the time after which a node is dead"),
+            new(d => TimingRules.DefaultLease(d.Timing.DeadAfter), "two thirds of the failure timeout"),
             d => d.Timing.Lease,
             (d, value) => d with { Timing = d.Timing with { Lease = value } },
-            "How long an owner may act without a new acknowledgement from a majority (docs/timing.md). "
+            "How long a node may keep its exclusive resources without reaching a majority (docs/timing.md). "
                 + "drcm config check prints the whole time budget.",
             "lease_ms = 1000"
         ),
@@ -88,7 +89,7 @@ internal static class ClusterKeys
             KeyTypes.Milliseconds,
             new(
                 d => TimingRules.DefaultStopBudget(d.Timing.DeadAfter, d.Timing.Lease),
-                "the time until a node is dead, minus lease_ms and a reserve"
+                "the failure timeout, minus lease_ms and a reserve"
             ),
             d => d.Timing.StopBudget,
             (d, value) => d with { Timing = d.Timing with { StopBudget = value } },
@@ -100,7 +101,7 @@ internal static class ClusterKeys
             KeyTypes.Milliseconds,
             new(
                 d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter),
-                "half of the time after which a node is dead"
+                "half of the failure timeout"
             ),
             d => d.Timing.ElectionTimeout,
             (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
@@ -113,9 +114,8 @@ internal static class ClusterKeys
             new(_ => TimeSpan.FromSeconds(10), "10; 30 for two nodes without a witness"),
             d => d.Timing.InitDead,
             (d, value) => d with { Timing = d.Timing with { InitDead = value } },
-            "How long drcm waits for nodes that were never up before their resources start on backup nodes. With "
-                + "two nodes and no witness, a node that boots while its partner is down keeps waiting beyond this "
-                + "time, unless it was already running the cluster without its partner before the boot.",
+            "How long drcm waits for a node that has never been up. Its resources then start on backup nodes. "
+                + "Two nodes without a witness have stricter rules (docs/two-nodes.md).",
             "initdead = 30"
         ),
         Key(
@@ -134,10 +134,10 @@ internal static class ClusterKeys
             SelfFence.Off,
             d => d.SelfFence,
             (d, value) => d with { SelfFence = value },
-            "How a host resets itself if it cannot stop an exclusive resource in time. With off, the host is not "
-                + "reset, so the takeover waits until the host has been fenced or rebooted. Addresses and crontabs do "
-                + "not need self_fence. If you switch to watchdog or sysrq, the guard uses the new method at once, but "
-                + "takeovers become faster only after the next start of each resource (docs/fencing.md).",
+            "How a host resets itself if it cannot stop an exclusive resource in time. With off, the host is "
+                + "not reset, so the takeover waits until the host has been fenced or rebooted. Addresses and "
+                + "crontabs do not need self_fence. Turning it on takes effect at once, but speeds up a failover "
+                + "only after the resource has restarted (docs/fencing.md).",
             "self_fence = watchdog",
             change: KeyChange.NextStart
         ),
@@ -157,9 +157,9 @@ internal static class ClusterKeys
                         ArbitrationAddresses = [.. addresses],
                     },
             Meaning =
-                "Two nodes without a witness: addresses outside of the cluster, such as the router. "
-                + "When the nodes lose contact, a node may continue alone only if one of these addresses answers. "
-                + "none: it may continue alone only after it has fenced the other node.",
+                "Tie-breaker addresses for two nodes without a witness, such as the router. When the nodes lose "
+                + "contact, a node may continue alone only if one of these addresses answers. none: it may continue "
+                + "alone only after it has fenced the other node.",
             Example = "arbitration_ip = 192.168.10.1",
             Change = KeyChange.AtOnce,
             IsList = true,
@@ -171,9 +171,8 @@ internal static class ClusterKeys
             Written = d => d.LinkCheckAddresses,
             Stored = (stored, key, d) => d with { LinkCheckAddresses = [.. stored.List(key)] },
             Meaning =
-                "Machines outside of the cluster, such as routers, in the networks of the floating addresses. If "
-                + "none of the listed machines in the network of an interface answers, drcm treats the interface as "
-                + "if it had lost its carrier (docs/addresses.md).",
+                "Addresses, such as routers, that drcm probes to test the links of floating addresses. A link "
+                + "counts as broken if no listed address in its network answers (docs/addresses.md).",
             Example = "link_check = 192.168.10.1",
             Change = KeyChange.AtOnce,
             IsList = true,

@@ -19,9 +19,9 @@ internal static class DatabaseKeys
             "available",
             d => d.Sync,
             (d, value) => d with { Sync = value },
-            "What PostgreSQL commits do if too few replicas are left. available: they continue with the remaining "
-                + "replicas, or on the primary alone. always: they wait. sites: they wait, and only replicas outside "
-                + "of the primary's site count.",
+            "What happens to PostgreSQL commits if too few replicas are left. available: commits continue, if "
+                + "necessary on the primary alone. always: commits wait for enough replicas. sites: commits wait for "
+                + "enough replicas at another site.",
             "always",
             level: FeatureLevel.Third
         ),
@@ -80,8 +80,8 @@ internal static class DatabaseKeys
             "remote",
             d => d.Remote,
             (d, value) => d with { Remote = value },
-            "PostgreSQL nodes or sites (site:NAME), separated by blanks; or none. They receive all commits, but "
-                + "no commit waits for them, and they take over only by hand.",
+            "PostgreSQL nodes or sites (site:NAME), separated by blanks; or none. Their replicas are "
+                + "asynchronous, and are never promoted automatically.",
             "none"
         ),
         Of(
@@ -111,7 +111,7 @@ internal static class DatabaseKeys
             "replication_ca",
             d => d.TlsAuthorities,
             (d, value) => d with { TlsAuthorities = value },
-            "PEM file on each node with the authorities for verify-ca and verify-full.",
+            "PEM file on each node with the CA certificates for verify-ca and verify-full.",
             "/etc/postgresql/ca.crt",
             HasAuthorities
         ),
@@ -122,14 +122,16 @@ internal static class DatabaseKeys
             "no",
             d => d.KeepsLogicalSlots,
             (d, value) => d with { KeepsLogicalSlots = value },
-            "Logical replication slots with the option failover move with the primary. Needs PostgreSQL 17.",
+            "yes: logical replication slots survive a failover if they were created with PostgreSQL's failover "
+                + "option. Needs PostgreSQL 17.",
             "yes"
         ),
         Text(
             "physical_slots",
             d => d.PhysicalSlots,
             (d, value) => d with { PhysicalSlots = value },
-            "Physical replication slots, separated by blanks, that drcm makes on each node of a PostgreSQL.",
+            "Names of physical replication slots, separated by blanks. drcm creates them on every node of the "
+                + "database.",
             "barman",
             HasSlots
         ),
@@ -137,7 +139,8 @@ internal static class DatabaseKeys
             "pgbackrest",
             d => d.BackupCommand,
             (d, value) => d with { BackupCommand = value },
-            "How drcm calls pgBackRest if archive_command hides it in a script. drcm appends arguments such as info.",
+            "Command that runs pgBackRest. Set it if archive_command calls a wrapper script. drcm appends "
+                + "arguments such as info.",
             "pgbackrest --stanza=shop",
             HasBackupCommand,
             FeatureLevel.Fifth

@@ -36,8 +36,8 @@ public sealed class KeyTable
         new(GroupDefinition.Section, GroupDefinition.Form, [])
         {
             Remark =
-                "One node runs all members and moves them together. They start in this order, each when the one before "
-                + "it runs, and stop in reverse.",
+                "One node runs all members and moves them together. They start one by one in the listed order, and "
+                + "stop in reverse order.",
         };
 
     public static KeyTable Replication { get; } =

@@ -98,7 +98,7 @@ internal static class LocalKeys
             400,
             l => l.AuditDaysToKeep,
             (l, value) => l with { AuditDaysToKeep = value },
-            "How long the audit history keeps an event: audit.db in spool_dir, which drcm audit reads."
+            "How long drcm keeps an event in the history that drcm audit shows."
         ),
         Key(
             "max_audit_size",
@@ -144,7 +144,7 @@ internal static class LocalKeys
             false,
             l => l.Debug,
             (l, value) => l with { Debug = value },
-            "1: log_level is at least 2, and at least debug_level.",
+            "1: raises log_level to 2 or to debug_level, whichever is higher.",
             change: KeyChange.Reload,
             isOriginal: true
         ),
@@ -184,8 +184,8 @@ internal static class LocalKeys
             true,
             l => l.GuardsCrontabs,
             (l, value) => l with { GuardsCrontabs = value },
-            "1: each line of an installed crontab checks the lease of its node before it runs; 0: "
-                + "lines are installed as they are."
+            "1: before each cron job, drcm checks that this node still owns the crontab. 0: jobs run without "
+                + "that check."
         ),
         Key(
             "announce_interval",
@@ -193,8 +193,8 @@ internal static class LocalKeys
             TimeSpan.FromSeconds(60),
             l => l.AnnounceInterval,
             (l, value) => l with { AnnounceInterval = value },
-            "Time between two announcements of a floating address to its neighbours. 0: an address is announced only "
-                + "when it starts on a node."
+            "How often a floating address is announced by gratuitous ARP or IPv6 neighbour advertisement. 0: "
+                + "an address is announced only when it starts on a node."
         ),
         Key(
             Watchdog,

@@ -36,8 +36,8 @@ internal static class NodeKeys
             "",
             n => n.KeepAliveAddresses,
             (stored, key, n) => n with { KeepAliveAddresses = [.. stored.List(key)] },
-            "Where the other nodes reach this one. Several addresses may be listed. To change the first address, "
-                + "edit the file on every node. drcm config apply can add and remove the other addresses.",
+            "One or more addresses at which the other nodes reach this node. To change the first address, edit "
+                + "the file on every node. drcm config apply can add and remove the other addresses.",
             "keep_alive_ip = 192.168.122.111",
             KeyChange.NotWhileRunning
         ),
@@ -61,10 +61,10 @@ internal static class NodeKeys
         ),
         Flag(
             "voter",
-            "1; in a cluster of more than 7 nodes, 1 for the first 5 nodes and 0 for the rest",
+            "1; with more than 7 nodes, only the first 5 vote",
             n => n.IsVoter,
             (n, value) => n with { IsVoter = value },
-            "1: the node counts for majorities.",
+            "1: the node votes, so it counts towards the quorum.",
             "voter = 1",
             has: n => n.IsActive
         ),
@@ -75,8 +75,8 @@ internal static class NodeKeys
             Written = n => n.Site.Length > 0 ? [n.Site] : [],
             Stored = (stored, key, n) => n with { Site = stored.Optional(key) ?? "" },
             Meaning =
-                "Nodes with the same site can fail together: a data centre, a room, or the server under several "
-                + "virtual machines (docs/sites.md).",
+                "Location of the node, such as its data centre, room or hypervisor. drcm assumes that nodes at one "
+                + "site can fail together (docs/sites.md).",
             Example = "site = oslo",
             Change = KeyChange.AtOnce,
         },
@@ -196,10 +196,9 @@ internal static class NodeKeys
             Get = get,
             Set = set,
             Meaning =
-                $"1: {kept} when drcmd is stopped in an orderly way, unless they are exclusive or in a group. "
-                + "Because they are still running, no other node starts them until drcmd is back, the host has "
-                + "rebooted, or the host is confirmed as switched off. The key does not apply to a shutdown of the "
-                + "whole host, which moves them to other nodes.",
+                $"1: {kept} when you stop drcmd, unless they are exclusive or in a group. They then do not fail "
+                + "over until drcmd is back, the host has rebooted, or you confirm that the host is off. Shutting "
+                + "down the host still moves them.",
             Example = $"keep_{kind} = 1",
             Change = KeyChange.AtOnce,
             IsOriginal = true,
@@ -212,7 +211,7 @@ internal static class NodeKeys
             Default = kind.CheckInterval,
             Get = n => n.CheckIntervals[kind.Kind],
             Set = (n, value) => n with { CheckIntervals = n.CheckIntervals.SetItem(kind.Kind, value) },
-            Meaning = $"Interval at which a resource of [{kind.Section}] is monitored.",
+            Meaning = $"How often the resources in [{kind.Section}] are monitored.",
             Example = $"{kind.CheckKey} = {DurationText.Seconds(kind.CheckInterval)}",
             Change = KeyChange.AtOnce,
             LeftOut = kind.IsOriginal ? null : DurationText.Seconds(kind.CheckInterval),

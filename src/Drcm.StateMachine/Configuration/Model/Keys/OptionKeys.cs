@@ -13,13 +13,13 @@ internal static class OptionKeys
             KeyTypes.YesNo,
             new(
                 r => r.Id.Kind.IsAlwaysExclusive(),
-                "no; yes for addresses, crontabs, and disks that several nodes may mount"
+                "yes for addresses, crontabs and shared disks; otherwise no"
             ),
             r => r.IsExclusive,
             (r, value) => r with { IsExclusive = value },
             "The resource never runs on two nodes at once. Addresses, crontabs and the primary of a replicated "
-                + "database are always exclusive. A change to no waits for the next start of the resource. A change to "
-                + "yes does not wait, because drcm config apply restarts the resource for it.",
+                + "database are always exclusive. Turning the option on restarts the resource. Turning it off takes "
+                + "effect at the next start.",
             "application:ldm, exclusive=yes",
             change: KeyChange.NextStart,
             readFor: Exclusive
@@ -40,7 +40,7 @@ internal static class OptionKeys
             r => r.StopTimeout,
             (r, value) => r with { StopTimeout = value },
             "If an orderly stop takes longer than this, drcm kills the script and treats the stop as failed. "
-                + "Only a lower limit waits for the next start; a higher one takes effect at once.",
+                + "Raising the limit takes effect at once, and lowering it at the next start.",
             "service:web, stop_timeout=30",
             change: KeyChange.NextStart
         ),
@@ -59,13 +59,13 @@ internal static class OptionKeys
             3,
             r => r.MigrationThreshold,
             (r, value) => r with { MigrationThreshold = value },
-            "Failures on one node after which the resource moves to another node.",
+            "The resource moves to another node after it has failed this many times on one node.",
             "service:web, migration_threshold=3"
         ),
         Key(
             "failback",
             KeyTypes.Failback,
-            new(r => r.Failback, "failback of [CM_SERVER]; in [CM_POSTGRES]: manual"),
+            new(r => r.Failback, "manual for PostgreSQL; otherwise as in [CM_SERVER]"),
             r => r.Failback,
             (r, value) => r with { Failback = value },
             "When the resource returns to its home node. auto: as soon as the node is healthy. manual: only when "
@@ -102,8 +102,8 @@ internal static class OptionKeys
             true,
             r => r is not IpAddressDefinition { SkipsArpProbe: true },
             (r, value) => r is IpAddressDefinition ip ? ip with { SkipsArpProbe = !value } : r,
-            "Before drcmd adds an IPv4 or IPv6 address, it asks whether another host has it. Write no if the network "
-                + "answers in the name of the former owner, so that the address cannot move.",
+            "Before drcmd adds an IPv4 or IPv6 address, it asks whether another host has it. Turn this off if "
+                + "your network keeps answering for the former owner, which blocks every move.",
             "ip:web, arp_probe=no",
             level: FeatureLevel.Fifth,
             leftOut: "yes",
@@ -140,9 +140,9 @@ internal static class OptionKeys
             new(_ => "", "nothing"),
             r => r.Needs,
             (r, value) => r with { Needs = value },
-            "Resources or groups, separated by blanks, that have to run on some node before this one starts. drcm "
-                + "stops this resource before it stops or moves a listed one. If the node of a listed resource "
-                + "dies, this resource keeps running.",
+            "Resources or groups, separated by blanks. This resource starts only after they are running, on "
+                + "any node. drcm stops this resource before it stops or moves a listed one. If the node of a listed "
+                + "resource dies, this resource keeps running.",
             "service:web, needs=ip:web",
             level: FeatureLevel.Second
         ),
@@ -152,8 +152,8 @@ internal static class OptionKeys
             new(_ => "", "nothing"),
             r => r.Apart,
             (r, value) => r with { Apart = value },
-            "Resources or groups, separated by blanks, whose node this one avoids. If no other node is available, this "
-                + "resource shares a node with them.",
+            "Resources or groups, separated by blanks. This resource avoids the nodes where they run. If no "
+                + "other node is available, this resource shares a node with them.",
             "application:ldm, apart=ip:web",
             level: FeatureLevel.Second
         ),
@@ -177,9 +177,9 @@ internal static class OptionKeys
             new(_ => "", "nothing"),
             r => r is ApplicationDefinition application ? application.StatusProgram : "",
             (r, value) => r is ApplicationDefinition application ? application with { StatusProgram = value } : r,
-            "Command that says whether an application runs, and starts nothing. Exit code 0: it runs; 3: it does not. "
-                + "drcm uses the command to find copies that were started by hand, and to verify after a failed stop "
-                + "that the application no longer runs.",
+            "Command that tests an application without starting it. It must exit with 0 if the application is "
+                + "running, and with 3 if not. drcm uses the command to find copies that were started by hand, and "
+                + "to verify after a failed stop that the application no longer runs.",
             "application:ldm, status_program=/usr/local/bin/ldm-status",
             level: FeatureLevel.Second,
             hasKey: HasStatusProgram
@@ -190,7 +190,7 @@ internal static class OptionKeys
             false,
             r => r is ApplicationDefinition { StopsAtBoot: true },
             (r, value) => r is ApplicationDefinition application ? application with { StopsAtBoot = value } : r,
-            "The stop_program of an application also runs when one of its nodes joins the cluster with nothing "
+            "yes: drcm also runs the stop_program of the application when a node starts with no resources "
                 + "running, as after a boot.",
             "application:ldm, stop_at_boot=yes",
             level: FeatureLevel.Fifth,
@@ -267,7 +267,7 @@ internal static class OptionKeys
         var ofAgents = new TimeLimit(TimeSpan.FromSeconds(open), IsOpen: true);
         var otherwise = new KeyDefault<ResourceDefinition, TimeLimit>(
             r => r is ScriptedDefinition { Agent: not null } ? ofAgents : TimeSpan.FromSeconds(seconds),
-            $"{seconds}; what an OCF agent advises"
+            $"{seconds}; an OCF agent has its own default"
         );
         return Key(name, KeyTypes.Limit(ofAgents), otherwise, get, set, meaning, example, change);
     }

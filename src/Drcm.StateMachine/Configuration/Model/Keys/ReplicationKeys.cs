@@ -14,7 +14,7 @@ internal static class ReplicationKeys
             TimeSpan.FromMinutes(5),
             r => r.Every,
             (r, value) => r with { Every = value },
-            "Time from the start of one push to the start of the next."
+            "How often drcm copies the directory to the other nodes. Each run of rsync is called a push."
         ),
         Key(
             "timeout",
@@ -30,8 +30,8 @@ internal static class ReplicationKeys
             TimeSpan.FromMinutes(1),
             r => r.Handover,
             (r, value) => r with { Handover = value },
-            "How long an orderly move of the resource may wait for a last push. 0: the resource moves without a last "
-                + "push."
+            "How long a planned move of the resource may wait for a last push. 0: the resource moves without a "
+                + "last push."
         ),
         Key(
             "bandwidth",
@@ -39,7 +39,7 @@ internal static class ReplicationKeys
             0,
             r => r.BandwidthKib,
             (r, value) => r with { BandwidthKib = value },
-            "Limit for a push. 0: none.",
+            "Bandwidth limit of a push. 0: unlimited.",
             "bandwidth=20000"
         ),
         Key(
@@ -53,7 +53,7 @@ internal static class ReplicationKeys
         Key(
             "key",
             KeyTypes.Text,
-            new(_ => "", "what ssh finds itself"),
+            new(_ => "", "ssh's default keys"),
             r => r.KeyFile,
             (r, value) => r with { KeyFile = value },
             "Absolute path of root's private key for ssh.",
@@ -81,7 +81,7 @@ internal static class ReplicationKeys
             false,
             r => r.HasOwnersByName,
             (r, value) => r with { HasOwnersByName = value },
-            "Whether files and ACLs keep the numbers or the names of their users and groups.",
+            "Whether rsync matches users and groups between the nodes by numeric ID or by name.",
             "owners=name",
             FeatureLevel.Fifth,
             leftOut: "number"

@@ -5,9 +5,10 @@ public static class ShortRow
 {
     /// <summary>For cm.cfg(5), the template and the configuration page.</summary>
     public const string Remark =
-        $"resource_script may be left out if it is the usual one in {Scripts}: ipv4addr.sh, ipv6addr.sh, service.sh, "
-        + "crontab.sh, or nfs.sh for SERVER:/DIRECTORY. An address may also leave out netmask and interface. Each "
-        + "node then takes them from its own address in that network. 10.0.0.50/24 stands for address and netmask.";
+        $"You can omit resource_script to use the standard script in {Scripts}: ipv4addr.sh, ipv6addr.sh, "
+        + "service.sh, crontab.sh, or nfs.sh for SERVER:/DIRECTORY. For an address, you can also omit netmask and "
+        + "interface. Each node then takes them from its own address in that network. You can write an address and "
+        + "its netmask as 10.0.0.50/24.";
 
     private const string Scripts = "/etc/drcm/resources";
 

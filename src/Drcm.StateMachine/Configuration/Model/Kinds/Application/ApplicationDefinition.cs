@@ -18,8 +18,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
             CheckInterval = TimeSpan.FromSeconds(30),
             Fields = ["nickname", "user:group", "start_program", "stop_program", "ensure_script"],
             Remark =
-                "A program that runs as user:group. The other columns are shell commands. ensure_script checks whether "
-                + "it runs, and starts it again; it may be left out.",
+                "A program that runs as user:group. The other columns are shell commands. The optional "
+                + "ensure_script restarts the program if it is not running.",
             IsLastOptional = true,
             Programs = 3,
             IsKeptBy = n => n.KeepApplications,

@@ -19,8 +19,8 @@ public sealed record CrontabDefinition : ScriptedDefinition
             CheckInterval = TimeSpan.FromSeconds(30),
             Fields = ["nickname", "template_file", "install_location", "resource_script"],
             Remark =
-                "A crontab that cron reads on one node at a time. template_file: its text, on every node. "
-                + "install_location: the directory that cron reads.",
+                "A crontab that cron reads on one node at a time. template_file: the crontab file, which every "
+                + "node needs. install_location: the directory that cron reads.",
             IsAlwaysExclusive = true,
             CanBeSeen = true,
             Read = (id, v) =>
