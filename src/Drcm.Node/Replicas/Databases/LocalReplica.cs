@@ -23,6 +23,10 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <summary>The longest poll interval. The exit of the server is noticed without polling.</summary>
     private static readonly TimeSpan PollIntervalMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>The longest poll interval while a replica is late. Commits may wait until a poll finds it
+    /// stalled.</summary>
+    private static readonly TimeSpan LatePollIntervalMax = TimeSpan.FromMilliseconds(150);
+
     /// <summary>The poll interval as a fraction of the time since the server's state last changed.</summary>
     private const double PollBackoffFactor = 0.25;
 
@@ -457,8 +461,10 @@ internal sealed class LocalReplica : IAsyncDisposable
         if (_driver is { IsQueryPending: true })
             return PollIntervalMin;
         var wait = Time.GetElapsedTime(_reportChangedAt) * PollBackoffFactor;
+        var isReplicaLate = Report is { } report && report.Late.Except(report.Stalled, StringComparer.Ordinal).Any();
+        var longest = isReplicaLate ? LatePollIntervalMax : PollIntervalMax;
         return wait < PollIntervalMin ? PollIntervalMin
-            : wait > PollIntervalMax ? PollIntervalMax
+            : wait > longest ? longest
             : wait;
     }
 }

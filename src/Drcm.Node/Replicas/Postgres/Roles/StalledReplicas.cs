@@ -12,7 +12,9 @@ internal sealed class StalledReplicas
     /// streams.</summary>
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
-    private readonly Dictionary<string, (long Flushed, TimeSpan UnconfirmedFor)> _replicas = [];
+    /// <summary><c>Estimated</c> is the part of <c>UnconfirmedFor</c> before the poll that saw the last
+    /// confirmation.</summary>
+    private readonly Dictionary<string, (long Flushed, TimeSpan UnconfirmedFor, TimeSpan Estimated)> _replicas = [];
 
     /// <summary>How much longer each replica counts as late.</summary>
     private readonly Dictionary<string, TimeSpan> _lateTimeLeft = [];
@@ -32,7 +34,7 @@ internal sealed class StalledReplicas
     {
         foreach (var (replica, position) in flushed)
         {
-            _replicas[replica] = (position, TimeSpan.Zero);
+            _replicas[replica] = (position, TimeSpan.Zero, TimeSpan.Zero);
             _presumedStalled.Add(replica);
         }
     }
@@ -54,18 +56,19 @@ internal sealed class StalledReplicas
         // Replicas at the primary's site are not in the list, and may still be the target of a switchover.
         foreach (var replica in list.Members.Union(flushed.Keys.Where(ReplicaName.HasSlot)))
             _ = _replicas.TryAdd(replica, default);
-        foreach (var (replica, (flushedBefore, unconfirmedFor)) in _replicas.ToArray())
+        foreach (var (replica, (flushedBefore, unconfirmedFor, estimated)) in _replicas.ToArray())
         {
             var isConnected = flushed.TryGetValue(replica, out var position);
             var hasConfirmed = isConnected && (position > flushedBefore || position >= primaryWalEnd);
+            var age = position < primaryWalEnd ? ConfirmationAge(elapsed, hangTimeout) : TimeSpan.Zero;
             if (hasConfirmed && _presumedStalled.Contains(replica))
                 _replicas.Remove(replica);
             else if (hasConfirmed)
-                _replicas[replica] = (position, TimeSpan.Zero);
+                _replicas[replica] = (position, age, age);
             else if (!isConnected && !list.Copies.Contains(replica) && MayForget(replica, unconfirmedFor))
                 _replicas.Remove(replica);
             else
-                _replicas[replica] = (flushedBefore, unconfirmedFor + elapsed);
+                _replicas[replica] = (flushedBefore, unconfirmedFor + elapsed, estimated);
         }
         _presumedStalled.IntersectWith(_replicas.Keys);
         foreach (var (replica, left) in _lateTimeLeft.ToArray())
@@ -78,7 +81,8 @@ internal sealed class StalledReplicas
         // A replica without a connection reports that itself.
         foreach (
             var (replica, _) in _replicas.Where(entry =>
-                entry.Value.UnconfirmedFor > ServerWatch.LateAfter && flushed.ContainsKey(entry.Key)
+                entry.Value.UnconfirmedFor - entry.Value.Estimated > ServerWatch.LateAfter
+                && flushed.ContainsKey(entry.Key)
             )
         )
             _lateTimeLeft[replica] = ServerWatch.LateFor;
@@ -93,4 +97,9 @@ internal sealed class StalledReplicas
                 ? !_presumedStalled.Contains(replica)
                 : unconfirmedFor - hangTimeout > ForgetAfter;
     }
+
+    /// <summary>The likely age of a confirmation that arrived between two polls. It is at most a tenth of the timeout,
+    /// so that a replica that has just confirmed is never stalled.</summary>
+    private static TimeSpan ConfirmationAge(TimeSpan elapsed, TimeSpan hangTimeout) =>
+        TimeSpan.FromTicks(Math.Min(elapsed.Ticks / 2, hangTimeout.Ticks / 10));
 }

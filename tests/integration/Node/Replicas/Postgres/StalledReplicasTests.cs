@@ -49,6 +49,21 @@ public sealed class StalledReplicasTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 6400, false)]
+    [InlineData(1, 6500, true)]
+    [InlineData(End, 6900, false)]
+    [InlineData(End, 7000, true)]
+    public void After_ReplicaStopsBetweenTwoPolls_CountsFromTheMiddleUnlessItHadAll(long at, int ms, bool isStalled)
+    {
+        var flushed = new Dictionary<string, long> { ["b"] = at };
+        _ = _replicas.After(TimeSpan.FromSeconds(1), Limit, List, End, flushed);
+
+        var stalled = _replicas.After(TimeSpan.FromMilliseconds(ms), Limit, List, End + 1, flushed);
+
+        Assert.Equal(isStalled, !stalled.IsEmpty);
+    }
+
     [Fact]
     public void After_StalledCopyNeverReturns_IsForgotten()
     {
