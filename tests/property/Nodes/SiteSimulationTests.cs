@@ -4,6 +4,7 @@ using Drcm.Simulation.Cluster.Postgres;
 using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Views.Status;
@@ -70,6 +71,30 @@ public sealed class SiteSimulationTests
         var world = Run(Checked with { YieldsLeadership = false }, SiteStories.Plain, "+0 try-link n1 - 8000");
 
         Assert.Contains("only the link between the sites is broken", world.Violation, StringComparison.Ordinal);
+    }
+
+    /// <summary>The witness cannot see when the link works again, so it resigns after a while.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void LinkPassesOnlyKeepAlives_NothingStopsIfTheLeaderYields(bool yields)
+    {
+        var world = Run(WorldRules.All with { YieldsLeadership = yields }, SiteStories.Plain);
+        var (before, witness) = (world.Truth.Slots, new NodeId("n5"));
+        while (world.Log.Leader == witness)
+        {
+            world.Log.LoseLeader();
+            Assert.True(world.RunUntil(() => world.Log.Leader is not null, TimeSpan.FromSeconds(3)), world.Story);
+        }
+        world.Log.IsCutBetweenSites = true;
+
+        world.Log.Ask(new SetStandby(witness));
+        world.RunFor(TimeSpan.FromSeconds(8));
+
+        Assert.True(yields == world.Truth.Slots.Values.All(s => s.Token == before[s.Id].Token), world.Story);
+        Assert.True(yields == (world.Log.Leader == witness), world.Story);
+        Assert.True(!yields || world.RunUntil(() => world.Log.Leader is null, TimeSpan.FromSeconds(30)), world.Story);
+        Assert.Equal("", world.Violation);
     }
 
     [Fact]

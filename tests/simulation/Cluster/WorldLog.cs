@@ -194,11 +194,20 @@ internal sealed class WorldLog
     /// <summary>Whether entries reach the host. In a cluster with sites, they come only from the leader.</summary>
     public bool Reaches(WorldHost host) =>
         _world.Sites.IsEmpty || _leader is not { } leader
-            ? IsConnected(host)
+            ? !IsCutBetweenSites && IsConnected(host)
             : host.IsTakingPart && Has(host) && AreLinked(host, _world.Hosts[leader]);
 
+    /// <summary>No entries pass between the sites, but keep-alives do; for directed stories.</summary>
+    public bool IsCutBetweenSites { get; set; }
+
     private bool AreLinked(WorldHost one, WorldHost other) =>
-        one.Key == other.Key && !_world.Network.IsCut(one.Id, other.Id) && !_world.Network.IsCut(other.Id, one.Id);
+        one.Key == other.Key
+        && !_world.Network.IsCut(one.Id, other.Id)
+        && !_world.Network.IsCut(other.Id, one.Id)
+        && !(IsCutBetweenSites && AreAtTwoSites(one.Id, other.Id));
+
+    private bool AreAtTwoSites(NodeId one, NodeId other) =>
+        _world.Sites.Of(one) is not null && _world.Sites.Of(other) is not null && !_world.Sites.AreTogether(one, other);
 
     /// <summary>A host is a member only with the spool with which it was added: a wiped spool has lost its
     /// vote.</summary>

@@ -18,11 +18,12 @@ internal sealed class BrokenLinks(LeaseView view)
         return null;
     }
 
-    /// <summary>A voter that hears all living nodes, while this one does not; null: there is none.</summary>
+    /// <summary>A voter that hears all living nodes, while this one does not, or a witness that may reach a site that
+    /// gets no entries; null: there is none.</summary>
     /// <remarks>Voters expire a dead host up to D/3 apart. Its failover must not wait for an election.</remarks>
     public NodeId? BetterLeader(TimeSpan now) =>
         UnheardFor(now, view.Timing.DeadAfter / 2) is null
-            ? null
+            ? WitnessForSiteBehind(now)
             : view.VotingPeers.FirstOrDefault(voter => voter is not null && CouldLeadAll(now, voter))?.Id;
 
     /// <summary>Whether broken links and dead hosts together leave a node too few voters for a lease. The voters that
@@ -57,9 +58,41 @@ internal sealed class BrokenLinks(LeaseView view)
             )
         );
 
+    /// <summary>Whether all living nodes of another site have sent keep-alives for so long without applying the entries
+    /// that they lack. A firewall that drops only TCP causes that.</summary>
+    private bool IsSiteBehind(TimeSpan now, TimeSpan time)
+    {
+        var sites = Topology.Of(view.Definition).Sites;
+        return !sites.IsEmpty
+            && view.Peers.Keys.Any(node =>
+                IsBehind(node)
+                && IsUp(node)
+                && !sites.AreTogether(node, view.Node.Self)
+                && sites.Of(node) is { } site
+                && sites.NodesAt(site).Where(IsUp).All(IsBehind)
+            );
+
+        bool IsBehind(NodeId node) =>
+            view.Peers.TryGetValue(node, out var peer)
+            && peer.HeardAt - peer.BehindSince > time
+            && view.IsFresh(now, peer)
+            && peer.Report is { Trouble: "" };
+    }
+
     /// <summary>Whether each other voter is well, and hears all living nodes.</summary>
     public bool AreAllWhole(TimeSpan now) =>
         view.VotingPeers.All(voter => voter is not null && (voter.Id == view.Node.Self || CouldLeadAll(now, voter)));
+
+    /// <summary>A witness that should lead before O7 stops a site. The wait of D/2 leaves time for the
+    /// election.</summary>
+    private NodeId? WitnessForSiteBehind(TimeSpan now)
+    {
+        var time = view.Timing.DeadAfter / 2;
+        return !view.IsWitness && IsSiteBehind(now, time) ? view.VotingPeers.FirstOrDefault(CouldHelp)?.Id : null;
+
+        bool CouldHelp(Peer? voter) =>
+            voter is { IsWitness: true } && !(now - voter.BehindSince > time) && CouldLeadAll(now, voter);
+    }
 
     private bool CouldLeadAll(TimeSpan now, Peer voter) =>
         voter.Id != view.Node.Self

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Configuration.Model;
+
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
 /// <summary>Decides when a leader resigns because a link has broken, or works again (docs/internals/sites.md).
@@ -14,7 +16,7 @@ internal sealed class Resignation(LeaseView view)
     private TimeSpan Pause => view.Timing.DeadAfter * 20;
 
     /// <param name="canResign">This node leads, and changes no member of the log at present.</param>
-    /// <param name="better">A voter that hears all nodes, if this one does not.</param>
+    /// <param name="better">A voter that hears all nodes, if this one does not reach all.</param>
     /// <returns>A sentence; null: the node does not resign now.</returns>
     public string? WhyResign(TimeSpan now, bool canResign, NodeId? better)
     {
@@ -26,13 +28,14 @@ internal sealed class Resignation(LeaseView view)
         if (!canResign || now - _resignedAt < Pause)
             return null;
         _resignedAt = now;
-        return $"{view.Node.Self} resigns as the leader: it does not hear all nodes, and {better} does";
+        return $"{view.Node.Self} resigns as the leader: it does not reach all nodes, and {better} hears them";
     }
 
     /// <summary>A witness may reach neither fence devices nor the receivers of alerts, so it does not stay.</summary>
     private string? WhyHandBack(TimeSpan now, bool canResign)
     {
-        if (view.BrokenLinks.IsAnyReported(now))
+        // With sites, it may be elected for a link that drops only TCP. Nobody reports that, so any election counts.
+        if (view.BrokenLinks.IsAnyReported(now) || (!canResign && !Topology.Of(view.Definition).Sites.IsEmpty))
             _neededAt = now;
         if (!(now - _neededAt > Pause) || !view.BrokenLinks.AreAllWhole(now))
             return null;
