@@ -67,6 +67,8 @@ internal sealed class Pusher(
         if (WhyNoTools(row) is { } missing)
             return new(PushOutcome.Refused, missing);
         var (lineage, mounts) = (copies.Of(place.Name), copies.Records.FactsOf(place).Mount);
+        if (lineage.Newest > token)
+            return new(PushOutcome.Refused, $"the copy is newer than the start of {row.Follows}; stop and start that");
         if (lineage.Newest != token)
             return new(PushOutcome.Refused, $"{self} has not noted yet that it owns {row.Follows} under token {token}");
         var question = new PeerQuestion(

@@ -37,6 +37,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private readonly TimeProvider _time;
     private readonly ITimer _leaseTimer;
     private readonly PushMeter _meter;
+    private readonly ChangedRows _changedRows;
     private long _leaseEndTicks;
     private volatile ImmutableSortedSet<ResourceId> _replicatedResources = ImmutableSortedSet<ResourceId>.Empty;
     private Func<Task<ClusterState>> _readState = () => Task.FromResult(ClusterState.Empty);
@@ -49,6 +50,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         (_self, _history, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
+        _changedRows = new ChangedRows(copies);
         _leaseTimer = time.CreateTimer(
             _ => EndPushesWithLease(),
             null,
@@ -81,8 +83,11 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         );
 
     /// <summary>Sets the configuration in force; on the loop's thread.</summary>
-    public void Follow(ClusterDefinition definition) =>
+    public void Follow(ClusterDefinition definition)
+    {
+        _changedRows.Follow(definition);
         _replicatedResources = [.. definition.Replications.Select(r => r.Follows)];
+    }
 
     /// <summary>Sets the time at which the lease, and so each push, ends; null: the lease is gone. Called on the loop's
     /// thread.</summary>
@@ -102,6 +107,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             while (true)
             {
                 await CommonPause.EndAsync(IsIdle() ? IdlePollInterval : PollInterval, cancellationToken);
+                _changedRows.EndRuns();
                 if (IsIdle())
                     continue;
                 var state = await _readState().WaitAsync(cancellationToken);
@@ -201,6 +207,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             await schedule.Busy.WaitAsync(limited.Token);
             try
             {
+                _changedRows.EndRuns();
                 foreach (var target in targets)
                 {
                     var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);

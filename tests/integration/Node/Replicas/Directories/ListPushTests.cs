@@ -181,6 +181,32 @@ public sealed class ListPushTests : IDisposable
         Assert.Equal((false, $"last push before the handover: {why}"), Assert.Single(reported));
     }
 
+    /// <summary>In a new run, the receiver looks for changes of its own before anything is replaced.</summary>
+    [Theory]
+    [InlineData("www, ip:web", "# www, ip:web", 2)]
+    [InlineData("www, ip:web", "www, cron:jobs", 2)]
+    [InlineData(", mirror", "2, mirror", 2)]
+    [InlineData("nodename = b", "nodename = c", 2)]
+    [InlineData(", mirror", ", mirror, every=77", 1)]
+    public async Task Run_AfterAnEditAndItsRollback_BeginsANewRunIfACopyWasLeftOut(string text, string edit, int runs)
+    {
+        var file = $"{Configuration}\n[CM_REPLICATION]\nwww, ip:web, {_directory.Make("www")}, mirror";
+        var definition = CmConfigReader.Read(file).Definition!;
+        var (place, token) = (CopyPlace.Of(definition.Replications[0]), new LogIndex(7));
+        _directory.Write("www/file", "");
+        // Without a target, no rsync starts.
+        _state = _state with { Definition = definition, Nodes = _state.Nodes.Remove(B) };
+        _replicator.Follow(definition);
+        _ownBook.Writing(place.Name, token);
+        _ = _ownBook.Records.Pushing(place, token);
+
+        _replicator.Follow(CmConfigReader.Read(file.Replace(text, edit, StringComparison.Ordinal)).Definition!);
+        _replicator.Follow(definition);
+        _ = await _replicator.AnswerAsync(ControlProtocol.SyncRun, Request with { Name = "www" }, 0, Test);
+
+        Assert.Equal(runs, _ownBook.Records.Pushing(place, token).Split(' ').Length);
+    }
+
     private static ActionRequest Stop(ResourceId resource, long token) =>
         new(
             1,
