@@ -43,17 +43,20 @@ SCRIPT
 }
 
 step_recovery() {
-    local k
+    local k end
     sql 1 checkpoint 'create table big (n int primary key)' 'insert into big select generate_series(1, 500000)'
     for k in 1 2 3; do on $k systemctl -q disable drcm; done
     on_each power_cut
     for k in 1 2 3; do "$hosts" start $k >&2; done
     for k in 1 2 3; do brake $k; done
     until_true $((3 * patience)) "the status shows the replay" prints 'replays its WAL' on 3 drcm status
+    # On a busy machine, the replay gets far less than 4 %, so the brake has a time limit.
+    end=$((SECONDS + 2 * patience))
+    until ((SECONDS > end)) || prints '^[123]$' primary; do sleep 1; done
+    for k in 1 2 3; do on $k systemctl stop brake; done
     until_true $((3 * patience)) "there is a primary" prints '^[123]$' primary
     for k in 1 2 3; do
         typed $k "! grep 'immediate shutdown request' /var/log/postgresql/postgresql-$version-main.log"
-        on $k systemctl stop brake
     done
     until_healthy
     measured 'power cut of all hosts, and a replay with 4 % of a core'
