@@ -22,15 +22,29 @@ drcm_exchange() {
     echo "drcm: $1 is not back after $DRCM_PATIENCE s; see journalctl -u $1" >&2
 }
 
+# drcm_await_start UNIT: a unit that is just starting is not active yet, but may have loaded the former program.
+drcm_await_start() {
+    left=$DRCM_PATIENCE
+    while [ "$(systemctl is-active "$1")" = activating ]; do
+        if [ "$left" -eq 0 ]; then
+            echo "drcm: $1 is still starting after $DRCM_PATIENCE s; when it is up, run /usr/lib/drcm/renew" >&2
+            return 0
+        fi
+        sleep 1
+        left=$((left - 1))
+    done
+}
+
 # drcm_renew [UNIT...]: new processes for all units that run here, or for those that are named; the guard first, so that
 # none is missing when the daemon is exchanged.
 drcm_renew() {
     # Without systemd nobody starts a daemon that was killed, so it hands over first.
     drcm_systemd || { /etc/init.d/drcm try-restart; return; }
-    witnesses=$(systemctl list-units --plain --no-legend --state=active 'drcm-witness@*.service' | cut -d ' ' -f 1)
+    witnesses=$(systemctl list-units --plain --no-legend --state=active,activating 'drcm-witness@*.service' | cut -d ' ' -f 1)
     # shellcheck disable=SC2086 # Names of units have no blanks.
     [ $# -gt 0 ] || set -- drcm-guard.service drcm.service $witnesses
     for unit; do
+        drcm_await_start "$unit"
         ! systemctl is-active --quiet "$unit" || drcm_exchange "$unit"
     done
 }

@@ -169,6 +169,13 @@ public sealed class InstallTests : IDisposable
         Assert.Equal(["kill --kill-who=main --signal=KILL drcm.service"], kills);
     }
 
+    [Fact]
+    public async Task Renew_DaemonIsStillStarting_IsExchangedWhenItIsUp()
+    {
+        var said = await UpgradeAsync("starting=yes; sleep() { starting=; }; drcm_renew drcm.service");
+        Assert.Contains("kill --kill-who=main --signal=KILL drcm.service", said, StringComparer.Ordinal);
+    }
+
     /// <summary>The old package removes what it owns: unchanged files vanish, changed ones get another name.</summary>
     [Fact]
     public async Task Succeed_AfterTheOldPackage_AdministratorsFilesAreBackAsTheyWere()
@@ -280,6 +287,7 @@ public sealed class InstallTests : IDisposable
                 echo "$*" >>"{{said}}"
                 case $1 in
                     show) grep -c '^kill' "{{said}}" ;;
+                    is-active) [ -z "$starting" ] || { echo activating; return 3; } ;;
                     list-units) ;;
                 esac
             }
