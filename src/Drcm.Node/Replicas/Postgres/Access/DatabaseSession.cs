@@ -31,10 +31,10 @@ internal sealed class DatabaseSession : ISqlSession
     private readonly NpgsqlConnection _connection;
 
     private DatabaseSession(NpgsqlDataSource source, NpgsqlConnection connection) =>
-        (_source, _connection) = (source, connection);
+        (_source, _connection, ProcessId) = (source, connection, connection.ProcessID);
 
-    /// <summary>The server process of this session.</summary>
-    public int ProcessId => _connection.ProcessID;
+    /// <summary>The server process of this session, also after the connection is lost.</summary>
+    public int ProcessId { get; }
 
     /// <summary>The role with which the session has logged in.</summary>
     public string User => _connection.UserName!;
