@@ -99,10 +99,7 @@ internal static class ClusterKeys
         Key(
             "election_timeout_ms",
             KeyTypes.Milliseconds,
-            new(
-                d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter),
-                "half of the failure timeout"
-            ),
+            new(d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter), "half of the failure timeout"),
             d => d.Timing.ElectionTimeout,
             (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
             "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value.",

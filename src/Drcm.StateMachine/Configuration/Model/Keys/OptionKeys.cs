@@ -11,10 +11,7 @@ internal static class OptionKeys
         Key(
             "exclusive",
             KeyTypes.YesNo,
-            new(
-                r => r.Id.Kind.IsAlwaysExclusive(),
-                "yes for addresses, crontabs and shared disks; otherwise no"
-            ),
+            new(r => r.Id.Kind.IsAlwaysExclusive(), "yes for addresses, crontabs and shared disks; otherwise no"),
             r => r.IsExclusive,
             (r, value) => r with { IsExclusive = value },
             "The resource never runs on two nodes at once. Addresses, crontabs and the primary of a replicated "

@@ -151,10 +151,10 @@ public sealed class ListPushTests : IDisposable
         var state = Task.FromResult(State(SlotPhase.Revoked) with { Definition = definition });
         var (clock, gates, silent) = (new ManualTimers(), new PushGates(_directory["a"], ""), new Wire());
         silent.Serve(0, (_, cancelled) =>
-            {
-                clock.Fire(TimeSpan.FromSeconds(600));
-                return ValueTask.FromCanceled<ReadOnlyMemory<byte>>(cancelled);
-            });
+        {
+            clock.Fire(TimeSpan.FromSeconds(600));
+            return ValueTask.FromCanceled<ReadOnlyMemory<byte>>(cancelled);
+        });
         var safety = new DataSafety(_directory.Root);
         var receiver = new PushReceiver(A, new Wire { Other = silent }, _ownBook, gates, safety, () => state);
         var reported = new List<(bool IsComplete, string Detail)>();
