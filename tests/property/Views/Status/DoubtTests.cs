@@ -29,7 +29,7 @@ public sealed class DoubtTests
         Do(world, "power-off n1 - 600000");
 
         var status = StatusOf(world, N2);
-        Assert.Equal("CRITICAL: 2 of 3 nodes up, 0 of 2 resources running", Health.Summary(status));
+        Assert.Equal("CRITICAL: 2 of 3 nodes up, 0 of 2 resources running, 2 unconfirmed", Health.Summary(status));
         Assert.Matches(
             @"^n1 has been silent for \d s, but is not declared down: that needs the vote of n3, whose disk",
             Health.Of(status).Sentences[0]

@@ -67,7 +67,8 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         var slots = status.Slots.Where(slot => !slot.IsRetired).ToList();
         var running = slots.Count(slot => slot.IsRunning);
         var away = slots.Count(slot => slot.IsRunning && slot.Owner != slot.Home);
-        var unseen = SiteLink.Broken(status).Any() ? slots.Count(slot => slot.IsUnconfirmed) : 0;
+        var unseen = slots.Count(slot => slot.IsUnconfirmed);
+        var why = SiteLink.Broken(status).Any() ? "not visible from this site" : "unconfirmed";
         var word = Of(status).Level switch
         {
             HealthLevel.Good => status.ClusterStop is null ? "HEALTHY" : "STOPPED",
@@ -82,7 +83,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         return $"{word}: {active.Count(node => node.IsUp)} of {Count(active.Count, "node")} up, "
             + $"{running} of {Count(slots.Count, "resource")} running"
             + (away > 0 ? $", {away} of them on a backup node" : "")
-            + (unseen > 0 ? $", {unseen} not visible from this site" : "");
+            + (unseen > 0 ? $", {unseen} {why}" : "");
     }
 
     /// <summary>The slot continues on a node that is down, because drcm has left it running there.</summary>
