@@ -35,7 +35,12 @@ public static class TestPrograms
     {
         if (!Environment.IsPrivilegedProcess)
             return false;
-        using var nice = Process.Start(new ProcessStartInfo("nice", "-n -10 true") { RedirectStandardError = true })!;
+        var start = new ProcessStartInfo("nice", "-n -10 true")
+        {
+            UseShellExecute = false,
+            RedirectStandardError = true,
+        };
+        using var nice = Process.Start(start)!;
         return nice.StandardError.ReadToEnd().Length == 0;
     }
 }
