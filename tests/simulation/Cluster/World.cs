@@ -288,7 +288,7 @@ internal sealed class World
         Say($"{owner.Id} begins generation {generation}");
         if (Log != owner.Log && owner.StartedAt > Log.OpenedAt && !owner.IsConfirmed)
             Fail($"{owner.Id} began after {Log.Generation}, and goes on alone with what was before that");
-        if (Log != owner.Log && Log.Generation.Owner != owner.Id && owner.Core?.Seen(owner.Clock).HasWatched == true)
+        if (Log != owner.Log && Log.Generation.Owner != owner.Id && owner.ClaimsWholeWatch)
             Fail($"{owner.Id} has watched the other node without a gap, which yet began {Log.Generation}");
         _logs.Add(log);
         if (generation > Log.Generation)

@@ -38,6 +38,9 @@ internal sealed partial class WorldHost
     /// <summary>For stories: the guard is missing, and the daemon knows.</summary>
     public bool HasNoGuard { get; set; }
 
+    /// <summary>The node believes that it has watched its peer, and no stopped clock has hidden a gap.</summary>
+    public bool ClaimsWholeWatch => !_isMisledByRouter && _core?.Seen(Clock).HasWatched == true;
+
     /// <summary>Whether the resource works as seen from outside: an address answers, a job of the crontab could start,
     /// a program runs.</summary>
     public bool IsActive(ResourceDefinition row)
