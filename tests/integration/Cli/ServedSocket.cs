@@ -14,8 +14,7 @@ internal sealed class ServedSocket : IAsyncDisposable
     private ServedSocket(Func<ControlOptions, ControlOptions>? adjust)
     {
         Path = $"{_directory}/drcm.sock";
-        var options = new ControlOptions(Path, "root");
-        Server = ServerWith(adjust?.Invoke(options) ?? options);
+        Server = ServerWith(adjust?.Invoke(Options) ?? Options);
     }
 
     public string Path { get; }
@@ -25,6 +24,9 @@ internal sealed class ServedSocket : IAsyncDisposable
     public ControlServer Server { get; private set; }
 
     public ControlClient Client => new(Path);
+
+    /// <summary>This server runs in the test process, which the daemons of other tests can starve.</summary>
+    private ControlOptions Options => new(Path, "root") { RequestTimeout = TimeSpan.FromMinutes(10) };
 
     public static async Task<ServedSocket> StartAsync(Func<ControlOptions, ControlOptions>? adjust = null)
     {
@@ -39,7 +41,7 @@ internal sealed class ServedSocket : IAsyncDisposable
     {
         await Server.StopAsync(TestContext.Current.CancellationToken);
         Server.Dispose();
-        Server = ServerWith(new ControlOptions(Path, "root"));
+        Server = ServerWith(Options);
         await Server.StartAsync(TestContext.Current.CancellationToken);
     }
 

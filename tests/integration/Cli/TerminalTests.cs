@@ -31,7 +31,7 @@ public sealed class TerminalTests
             ("NO_COLOR", "1")
         );
 
-        Assert.Equal(0, result.Exit);
+        Assert.True(result.Exit == 0, result.Output);
         Assert.Contains(text, result.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("\e[?1h", result.Output, StringComparison.Ordinal);
         Assert.All(result.Output.Split("\r\n").Where(line => !line.Contains('\e', StringComparison.Ordinal)), line =>
