@@ -33,12 +33,14 @@ public static class PushRule
         return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
     }
 
-    /// <summary>The other nodes that may own the resource and are up, in the order of cm.cfg.</summary>
+    /// <summary>The other nodes that may own the resource and are up, in the order of cm.cfg. The target of a move
+    /// comes first, because all last pushes share one time limit.</summary>
     public static ImmutableArray<NodeId> Targets(ClusterState state, ResourceId resource, NodeId self)
     {
         ArgumentNullException.ThrowIfNull(state);
         if (state.Definition is not { } definition)
             return [];
+        var moved = state.Slots.Values.FirstOrDefault(slot => slot.Id.Resource == resource);
         return
         [
             .. definition
@@ -48,7 +50,8 @@ public static class PushRule
                     && (n.HomeResources.Contains(resource) || n.Backups.Any(b => b.Resource == resource))
                 )
                 .Where(n => state.Nodes.GetValueOrDefault(n.Id)?.Status == NodeStatus.Up)
-                .Select(n => n.Id),
+                .Select(n => n.Id)
+                .OrderBy(n => n != moved?.MoveTarget),
         ];
     }
 }

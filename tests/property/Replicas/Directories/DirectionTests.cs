@@ -110,6 +110,17 @@ public sealed class DirectionTests
     }
 
     [Fact]
+    public void Targets_DuringAMove_BeginWithItsTarget()
+    {
+        var (owner, slot) = (new NodeId("c"), new SlotId(Web, A));
+        var state = State((Web, SlotPhase.Revoked, owner, 7));
+        var moving = state with { Slots = state.Slots.SetItem(slot, state.Slots[slot] with { MoveTarget = B }) };
+
+        Assert.Equal([A, B], PushRule.Targets(state, Web, owner));
+        Assert.Equal([B, A], PushRule.Targets(moving, Web, owner));
+    }
+
+    [Fact]
     public void ReportPush_OfTheOwnerAndOfAFormerOne_ToldAndRefused()
     {
         var state = State((Web, SlotPhase.Started, A, 7));
