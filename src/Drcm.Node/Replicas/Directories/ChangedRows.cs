@@ -3,9 +3,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The rows of <c>[CM_REPLICATION]</c> that were added or removed, or got another directory, resource or
-/// node. While cm.cfg does not replicate a directory to a node, people may use it there. So the next push begins a new
-/// run, which makes its receivers look for changes of their own.</summary>
+/// <summary>The rows of <c>[CM_REPLICATION]</c> that were added or removed, or that copy other files or to
+/// other nodes. While cm.cfg does not replicate a file, people may write or delete it on any node. So no copy counts as
+/// a later state of another one any more, and the next push keeps what it replaces.</summary>
 internal sealed class ChangedRows(CopyHistory copies)
 {
     private readonly ConcurrentDictionary<string, bool> _changed = new(StringComparer.Ordinal);
@@ -20,7 +20,7 @@ internal sealed class ChangedRows(CopyHistory copies)
             from node in definition.Nodes
             where node is { IsActive: true, IsWitness: false }
             where node.HomeResources.Contains(row.Follows) || node.Backups.Any(b => b.Resource == row.Follows)
-            select (row.Name, $"{node.Id} {row.Follows} {row.Directory}"),
+            select (row.Name, $"{node.Id} {row.Follows} {CopyPlace.Of(row)}"),
         ];
         var before = _known ?? now;
         foreach (var (name, _) in before.Except(now).Concat(now.Except(before)))
@@ -41,6 +41,6 @@ internal sealed class ChangedRows(CopyHistory copies)
     private void EndRun(CopyName name)
     {
         foreach (var (directory, _) in copies.Records.All(name))
-            copies.Records.Change(new CopyPlace(name, directory), record => record.EndingRun());
+            copies.Records.Change(new CopyPlace(name, directory), record => record.Missing());
     }
 }

@@ -103,9 +103,6 @@ public sealed record CopyRecord
     /// earlier version.</summary>
     public CopyRecord Missing() => AtLeast.IsEmpty ? this : this with { AtLeast = [] };
 
-    /// <summary>The owner's record if its next push has to begin a new run. Both bounds stay.</summary>
-    public CopyRecord EndingRun() => Stage == CopyStage.Writing ? this with { Stage = CopyStage.Received } : this;
-
     /// <summary>The owner's record after a complete push.</summary>
     public CopyRecord Pushed() => Stage == CopyStage.Stopped ? this with { Stage = CopyStage.HandedOver } : this;
 

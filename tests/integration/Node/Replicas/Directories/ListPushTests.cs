@@ -181,14 +181,20 @@ public sealed class ListPushTests : IDisposable
         Assert.Equal((false, $"last push before the handover: {why}"), Assert.Single(reported));
     }
 
-    /// <summary>In a new run, the receiver looks for changes of its own before anything is replaced.</summary>
+    /// <summary>A receiver sets aside what a push replaces, unless the push includes the receiver's version.</summary>
     [Theory]
-    [InlineData("www, ip:web", "# www, ip:web", 2)]
-    [InlineData("www, ip:web", "www, cron:jobs", 2)]
-    [InlineData(", mirror", "2, mirror", 2)]
-    [InlineData("nodename = b", "nodename = c", 2)]
-    [InlineData(", mirror", ", mirror, every=77", 1)]
-    public async Task Run_AfterAnEditAndItsRollback_BeginsANewRunIfACopyWasLeftOut(string text, string edit, int runs)
+    [InlineData("www, ip:web", "# www, ip:web", false)]
+    [InlineData("www, ip:web", "www, cron:jobs", false)]
+    [InlineData(", mirror", "2, mirror", false)]
+    [InlineData(", mirror", ", copy", false)]
+    [InlineData(", mirror", ", mirror, exclude=mine", false)]
+    [InlineData("nodename = b", "nodename = c", false)]
+    [InlineData(", mirror", ", mirror, every=77", true)]
+    public async Task Run_AfterAnEditAndItsRollback_IncludesNoVersionIfAFileWasLeftOut(
+        string text,
+        string edit,
+        bool isIncluded
+    )
     {
         var file = $"{Configuration}\n[CM_REPLICATION]\nwww, ip:web, {_directory.Make("www")}, mirror";
         var definition = CmConfigReader.Read(file).Definition!;
@@ -199,12 +205,13 @@ public sealed class ListPushTests : IDisposable
         _replicator.Follow(definition);
         _ownBook.Writing(place.Name, token);
         _ = _ownBook.Records.Pushing(place, token);
+        var pushed = _ownBook.Records.Of(place)!.AtLeast[^1];
 
         _replicator.Follow(CmConfigReader.Read(file.Replace(text, edit, StringComparison.Ordinal)).Definition!);
         _replicator.Follow(definition);
         _ = await _replicator.AnswerAsync(ControlProtocol.SyncRun, Request with { Name = "www" }, 0, Test);
 
-        Assert.Equal(runs, _ownBook.Records.Pushing(place, token).Split(' ').Length);
+        Assert.Equal(isIncluded, _ownBook.Records.Of(place)!.AtLeast.Any(version => version.Includes(pushed)));
     }
 
     private static ActionRequest Stop(ResourceId resource, long token) =>
