@@ -31,6 +31,8 @@ internal sealed class SetBackJudge(DatabaseWorld world)
     /// <summary>Gives up the rows that the promotion may lose. Any other loss is a violation later on.</summary>
     public void CheckPromotion(DatabaseState database, DatabaseView view, NodeId chosen)
     {
+        // An operator can choose the replica that has kept the lost rows. They are the primary's again then.
+        _ = _continued.RemoveAll(continued => HasLostRows(world.Of(chosen).Wal, continued));
         var last = database.Last;
         if (!_isRemembered.TryGetValue(last.At, out var isRemembered) || isRemembered)
             return;
@@ -59,7 +61,10 @@ internal sealed class SetBackJudge(DatabaseWorld world)
     {
         if (isKept && !HasHappened && world.Rules == DatabaseRules.All)
             world.Fail($"no data were set back, but {copy.Node} says so");
-        if (!isKept && _continued.Any(wal => former.StartsWith(wal + wal[^1], StringComparison.Ordinal)))
+        if (!isKept && _continued.Any(wal => HasLostRows(former, wal)))
             world.Fail($"{copy.Node} drops {former} without an alert, although the primary has lost these rows");
     }
+
+    private static bool HasLostRows(string wal, string continued) =>
+        wal.StartsWith(continued + continued[^1], StringComparison.Ordinal);
 }

@@ -45,6 +45,10 @@ public sealed class DatabaseSimulationTests
     }
 
     [Fact]
+    public void Run_OperatorChoosesTheReplicaWithTheRowsOfASetBack_LosesNoRowUnannounced() =>
+        Assert.Equal("", new DatabaseRun(15429601, DatabaseRules.All).Run());
+
+    [Fact]
     public void Run_ANewPrimaryFailsBeforeItsListIsProven_AReplicaTakesOverWithAllRows()
     {
         var takeovers = 0;
