@@ -95,6 +95,7 @@ internal sealed class DiskRun
             {
                 disk.Boot();
                 disk.Return();
+                disk.ReportUnstarted();
                 foreach (var step in Normal(disk))
                     step();
             }

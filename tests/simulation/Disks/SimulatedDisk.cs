@@ -94,6 +94,13 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
             world.Log.Append(new ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
     }
 
+    /// <summary>Reports the stop of a slot that was revoked before this host had mounted it.</summary>
+    public void ReportUnstarted()
+    {
+        if (!Kernel.IsPrimary && DiskLog.SlotIn(State) is { Phase: SlotPhase.Revoked } slot && slot.Owner == Node)
+            world.Log.Append(new ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
+    }
+
     public void Write()
     {
         if (Kernel.Source is null)

@@ -28,6 +28,10 @@ public sealed class DiskSimulationTests
         Assert.Empty(new DiskRun(8605458, DiskRules.All).Run());
 
     [Fact]
+    public void Run_SlotIsRevokedBeforeItsMount_AHostWrites() =>
+        Assert.Empty(new DiskRun(15432209, DiskRules.All).Run());
+
+    [Fact]
     public void Run_OfTwoNodesWithoutAWitness_LosesNoAcknowledgedWrite()
     {
         for (ulong seed = 1; seed <= Seeds; seed++)
