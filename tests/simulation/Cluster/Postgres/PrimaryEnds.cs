@@ -14,7 +14,7 @@ internal sealed class PrimaryEnds(World world)
 
     private readonly Dictionary<NodeId, TimeSpan> _aloneSince = [];
     private readonly Dictionary<NodeId, TimeSpan> _confirmedSince = [];
-    private readonly Dictionary<NodeId, int> _needed = [];
+    private readonly Dictionary<NodeId, int> _acknowledged = [];
 
     /// <summary>The nodes that have read of no list or of a maintenance, as far as their last daemon has come.
     /// </summary>
@@ -38,10 +38,11 @@ internal sealed class PrimaryEnds(World world)
             return;
         }
         var list = data.Server.List;
-        // A list that needs fewer replicas can complete a waiting commit, which backs the primary once more.
-        if (list.Needed < _needed.GetValueOrDefault(host.Id))
+        // Replicas that confirm one after the other complete a commit too. Only a daemon notices that.
+        var acknowledged = data.Server.Acknowledged!.Length;
+        if (host.IsTakingPart && acknowledged > _acknowledged.GetValueOrDefault(host.Id))
             _ = _aloneSince.Remove(host.Id);
-        _needed[host.Id] = list.Needed;
+        _acknowledged[host.Id] = acknowledged;
         WorldData[] replicas = [.. world.Hosts.Keys.Select(world.Database!.Of).Where(d => d.Confirms(data, list))];
         var isGuarded = !host.Guard.IsOutOfAction && !_exempt.Contains(host.Id);
         var isConfirmed = host.IsTakingPart && replicas.Count(d => !d.IsSlow) >= list.Needed;
