@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Databases;
@@ -14,6 +15,9 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <summary>Whether the order <see cref="StopManaging"/> is done, or nothing was ever ordered. The removal of a
     /// database from this node waits for that.</summary>
     bool HasStopped { get; }
+
+    /// <summary>The last promotion, if <see cref="StayStopped"/> is the newest order and is done.</summary>
+    LogIndex? StoppedAfter { get; }
 
     /// <summary>Whether the query for the last report still waits for the server's answer. The caller then polls again
     /// after its shortest interval.</summary>

@@ -34,6 +34,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// healthy server handles a reload within a few seconds.</summary>
     private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+
     private readonly NodeId _self;
     private readonly IDatabaseServers _servers;
     private readonly Action _onChanged;
@@ -187,6 +189,17 @@ internal sealed class LocalReplica : IAsyncDisposable
         LookAgain();
         while (StopsWithResource && _driver?.Server is not null)
             await NextPoll.WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Waits until the order to stop is carried out whole, or <see cref="StopTimeout"/> is over. The log
+    /// may say "stopped" before that, and the next order would cut the rest short.</summary>
+    public async Task UntilStopIsCompleteAsync(CancellationToken cancellationToken)
+    {
+        var began = Time.GetTimestamp();
+        while (
+            _driver is { StoppedAfter: null } && !_controlLoop.IsCompleted && Time.GetElapsedTime(began) < StopTimeout
+        )
+            await Task.WhenAny(NextPoll, _controlLoop).WaitAsync(cancellationToken);
     }
 
     /// <summary>Restarts the server of a replica. Returns when it receives WAL again.</summary>

@@ -8,6 +8,7 @@ using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Upgrades;
 using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
 
@@ -79,9 +80,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _lostPrimary = new LostPrimary(context);
         _server = new DatabaseServer(context.Files);
         _upkeep = new ServerUpkeep(context, _maintenance);
-        _upgrader = new Upgrader(context, _dataLock, () =>
-            _order is StayStopped && _completedOrder is StayStopped stop ? stop.Entry : null
-        );
+        _upgrader = new Upgrader(context, _dataLock, () => StoppedAfter);
         _orderWork = new WorkState(context.Time, () => Progressed?.Invoke());
         _runner = new OrderRunner(context, _workSession, _maintenance, _upkeep, _orderWork);
     }
@@ -107,6 +106,8 @@ internal sealed class PostgresDriver : IReplicaDriver
     public int? Server => _server.Running?.Id;
 
     public bool HasStopped => _order is null || (_order is StopManaging && _orderLoop.IsCompleted);
+
+    public LogIndex? StoppedAfter => _order is StayStopped && _completedOrder is StayStopped stop ? stop.Entry : null;
 
     public IReadOnlyList<ReplicaProblem> Problems =>
         [

@@ -133,6 +133,7 @@ internal sealed class NodeJobSteps
                     NodeJobStep.Archive => copy.Restorer.ArchiveAsync(question.Rehearsal, interruption),
                     NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
                     NodeJobStep.PauseClients => copy.Hooks.PauseForStopAsync(interruption),
+                    NodeJobStep.AwaitStop => copy.UntilStopIsCompleteAsync(interruption),
                     _ => Task.CompletedTask,
                 }
             );
@@ -207,6 +208,7 @@ internal enum NodeJobStep
     /// <summary>Cancels the job that the request names, on the node that runs it.</summary>
     CancelJob,
     PauseClients,
+    AwaitStop,
 }
 
 /// <param name="Title">Names the job for people.</param>

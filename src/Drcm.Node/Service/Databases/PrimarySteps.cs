@@ -29,7 +29,9 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
         {
             await job.OnAsync(primary, NodeJobStep.Flush);
             job.Cancellation.PassPointOfNoReturn();
-            await WhileStoppedAsync(() => Task.CompletedTask);
+            await WhileStoppedAsync(() =>
+                job.State.Level >= FeatureLevel.Fifth ? job.OnAsync(primary, NodeJobStep.AwaitStop) : Task.CompletedTask
+            );
             await UntilServingAsync();
             if (Record?.Last.Node.Value is { } next && next != primary)
                 throw Failed($"{next} has become the primary instead of {primary}, so repeat the command");

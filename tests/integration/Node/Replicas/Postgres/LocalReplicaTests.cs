@@ -112,6 +112,25 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
+    public async Task UntilStopIsCompleteAsync_LimitIsLowered_TheNextStartDoesNotRaiseIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var context = SiteOf(database);
+        var state = Begun(context);
+        await using var copy = Run(context, state);
+        await Wait.UntilAsync(() => copy.Report is { IsInForce: true }, Test);
+        await File.AppendAllTextAsync(database.Files.Settings, "max_connections = 40\n", Test);
+        await Wait.UntilAsync(() => copy.Settings.HasLowerLimit, Test);
+
+        copy.Follow(state with { IsStopped = true }, isMaintained: false);
+        await copy.UntilStopIsCompleteAsync(Test);
+
+        copy.Follow(state with { TakeoverAt = new LogIndex(2) }, isMaintained: false);
+        await Wait.UntilAsync(() => copy.Report is { IsSilent: true }, Test);
+        Assert.Equal("40", await database.AskAsync("show max_connections"));
+    }
+
+    [Fact]
     public async Task Unfit_LimitIsTooLowAndOrdersFollow_StaysUntilItIsCorrected()
     {
         await using var database = await TestDatabase.MakeAsync();
