@@ -52,10 +52,7 @@ internal sealed record DatabaseInspection(
     {
         var files = await new DatabaseSearch().FindAsync(row.Cluster, cancellationToken);
         if (Postmaster.Of(files) is not { } server)
-            throw new DatabaseException(
-                $"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, "
-                    + "if drcm has run it), then repeat the command"
-            );
+            throw new DatabaseException($"PostgreSQL {row.Cluster} does not run on {self}; {HowToStart(files)}");
         await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken))
@@ -159,4 +156,15 @@ internal sealed record DatabaseInspection(
             );
         }
     }
+
+    /// <summary>The remedy for a stopped server. After its row was removed, only the data tell which node had the
+    /// primary.</summary>
+    private static string HowToStart(DatabaseFiles files) =>
+        !files.Owner.Read(() => File.Exists(files.StandbySignal))
+            ? "start it as before (after systemctl unmask, if drcm has run it), then repeat the command"
+        : ControlFile.Of(files).IsStoppedPrimary
+            ? $"it has stopped as a primary: remove {files.StandbySignal}, unmask and start its unit, "
+                + "then repeat the command"
+        : "it may lack the newest commits: run the command on the node that had the last primary. "
+            + $"If that is this node, first remove {files.StandbySignal}, and unmask and start its unit";
 }

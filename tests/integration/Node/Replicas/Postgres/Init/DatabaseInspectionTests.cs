@@ -94,6 +94,21 @@ public sealed class DatabaseInspectionTests
         );
     }
 
+    [Theory]
+    [InlineData(true, "it has stopped as a primary")]
+    [InlineData(false, "it may lack the newest commits")]
+    public async Task TakeAsync_DrcmHasGivenTheDataUp_SaysWhetherTheyAreThoseOfAPrimary(bool isPrimary, string remedy)
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await (isPrimary ? database.StartPlainAsync() : database.StartAsync());
+        await database.Server.StopAsync(Test);
+        database.Server.WriteStandbySignal();
+
+        var refused = await Assert.ThrowsAsync<DatabaseException>(() => TakeAsync(database));
+
+        Assert.Contains(remedy, refused.Message, StringComparison.Ordinal);
+    }
+
     private static bool IsAboutTheRole(string problem) =>
         problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
 
