@@ -33,6 +33,7 @@ internal sealed class Pusher(
     {
         try
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var ending = await PushAsync(row, to, token, options, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
             return Result(ending.Outcome, ending.Detail) with { Warning = ending.Warning };

@@ -204,7 +204,11 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         {
             using var timeout = new CancellationTokenSource(options.Limit ?? Timeout.InfiniteTimeSpan, _time);
             using var limited = CancellationTokenSource.CreateLinkedTokenSource(ended, timeout.Token);
-            await schedule.Busy.WaitAsync(limited.Token);
+            var turn = schedule.Busy.WaitAsync(limited.Token);
+            await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // An earlier push may use up all the time. Each target then still gets its failure into the log.
+            if (!timeout.IsCancellationRequested)
+                await turn;
             try
             {
                 _changedRows.EndRuns();
@@ -234,7 +238,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             }
             finally
             {
-                schedule.Busy.Release();
+                if (turn.IsCompletedSuccessfully)
+                    schedule.Busy.Release();
             }
         }
     }
