@@ -19,6 +19,9 @@ internal sealed partial class Replicator
 
     private readonly ConcurrentDictionary<string, ListUse> _lists = new(StringComparer.Ordinal);
 
+    /// <summary>The directories that each list has offered since its last complete push.</summary>
+    private readonly ConcurrentDictionary<CopyPlace, bool> _offered = new();
+
     /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other
     /// lists.</summary>
     private async Task CheckListsAsync(ClusterState state, CancellationToken cancellationToken)
@@ -83,6 +86,7 @@ internal sealed partial class Replicator
         if (request.Directory.Length > 0)
         {
             var versions = _history.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), owner.Token);
+            _offered[new CopyPlace(name, request.Directory)] = true;
             question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
         var permission = await (
@@ -145,6 +149,8 @@ internal sealed partial class Replicator
         var place = new CopyPlace(new CopyName(request.Name, IsList: true), request.Directory);
         if (isDirectory)
             BestEffort.Do(() => _history.Records.Change(place, record => record.Pushed()));
+        else
+            BestEffort.Do(() => NoteLeftOut(place.Name));
         var localRole = _self == primary ? "primary" : "backup";
         return
         [
@@ -155,6 +161,17 @@ internal sealed partial class Replicator
 
         static ControlAnswer Refused(string why) =>
             ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
+    }
+
+    /// <summary>Does for a directory that its list no longer has what <see cref="ChangedRows"/> does for a row.
+    /// </summary>
+    private void NoteLeftOut(CopyName list)
+    {
+        foreach (var place in _history.Records.All(list).Select(known => new CopyPlace(list, known.Directory)))
+        {
+            if (!_offered.TryRemove(place, out _) && place.Directory.Length > 0)
+                _history.Records.Change(place, record => record.Missing());
+        }
     }
 
     private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) =>

@@ -141,8 +141,10 @@ public sealed class ListPushTests : IDisposable
         Assert.Equal("push 7\n", await File.ReadAllTextAsync(_directory["pushed"], Test));
     }
 
-    [Fact]
-    public async Task HandOver_RowRunsOutOfTime_IsReportedAsAFailure()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task HandOver_RowRunsOutOfTime_IsReportedAsAFailure(bool isBehindAnotherPush)
     {
         Assert.SkipUnless(File.Exists("/usr/bin/rsync") && File.Exists("/usr/bin/ssh"), "needs rsync and ssh");
         var row = $"www, ip:web, {_directory.Make("www")}, mirror, handover=600, key={_directory.Write("id", "")}";
@@ -150,10 +152,10 @@ public sealed class ListPushTests : IDisposable
         var definition = CmConfigReader.Read($"{Configuration}\n[CM_REPLICATION]\n{row}").Definition!;
         var state = Task.FromResult(State(SlotPhase.Revoked) with { Definition = definition });
         var (clock, gates, silent) = (new ManualTimers(), new PushGates(_directory["a"], ""), new Wire());
-        silent.Serve(0, (_, cancelled) =>
+        silent.Serve(0, async (_, cancelled) =>
         {
-            clock.Fire(TimeSpan.FromSeconds(600));
-            return ValueTask.FromCanceled<ReadOnlyMemory<byte>>(cancelled);
+            await Task.Delay(Timeout.InfiniteTimeSpan, cancelled);
+            return default;
         });
         var safety = new DataSafety(_directory.Root);
         var receiver = new PushReceiver(A, new Wire { Other = silent }, _ownBook, gates, safety, () => state);
@@ -175,10 +177,15 @@ public sealed class ListPushTests : IDisposable
         replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
         _ownBook.Writing(new CopyName("www", IsList: false), new LogIndex(7));
 
-        await replicator.HandOverAsync(Stop(Web, 7), Test);
+        var earlier = isBehindAnotherPush ? replicator.HandOverAsync(Stop(Web, 7), Test) : Task.CompletedTask;
+        var last = replicator.HandOverAsync(Stop(Web, 7), Test);
+        clock.Fire(TimeSpan.FromSeconds(600));
+        await last;
 
         const string why = "it was not complete after 600 s; raise handover in [CM_REPLICATION]";
         Assert.Equal((false, $"last push before the handover: {why}"), Assert.Single(reported));
+        replicator.LeaseMoved(null);
+        await earlier;
     }
 
     /// <summary>A receiver sets aside what a push replaces, unless the push includes the receiver's version.</summary>
@@ -212,6 +219,26 @@ public sealed class ListPushTests : IDisposable
         _ = await _replicator.AnswerAsync(ControlProtocol.SyncRun, Request with { Name = "www" }, 0, Test);
 
         Assert.Equal(isIncluded, _ownBook.Records.Of(place)!.AtLeast.Any(version => version.Includes(pushed)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task End_ListIsCompleteAgain_OnlyADirectoryThatItStillHasIncludesVersions(bool isListed)
+    {
+        var place = new CopyPlace(List, _directory.Make("www"));
+        var ofDirectory = Request with { Directory = place.Directory, User = Environment.UserName, Token = 7 };
+        foreach (var hasLine in (bool[])[true, isListed])
+        {
+            if (hasLine)
+            {
+                Assert.True((await AskAsync(ControlProtocol.SyncBegin, ofDirectory)).MayPush);
+                Assert.True((await AskAsync(ControlProtocol.SyncEnd, ofDirectory)).MayPush);
+            }
+            Assert.True((await AskAsync(ControlProtocol.SyncEnd, Request with { Token = 7 })).MayPush);
+        }
+
+        Assert.Equal(isListed, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
     }
 
     private static ActionRequest Stop(ResourceId resource, long token) =>
@@ -250,7 +277,7 @@ public sealed class ListPushTests : IDisposable
             ),
         };
 
-    /// <summary>Timers that fire when the test names their duration.</summary>
+    /// <summary>Timers of which the newest fires when the test names its duration.</summary>
     private sealed class ManualTimers : TimeProvider
     {
         private readonly Dictionary<TimeSpan, Action> _timers = [];
