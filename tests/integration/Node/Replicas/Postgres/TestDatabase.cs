@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Drcm.Chaos.Databases;
 using Drcm.Integration.Tests.Node.Host.Scripts;
@@ -20,6 +21,11 @@ internal sealed class TestDatabase : IAsyncDisposable
 {
     private const int Port = 5432;
     private const int SegmentLine = 6;
+
+    /// <summary>Empty data to copy, because <c>initdb</c> takes longer than most tests.</summary>
+    private static readonly Lazy<Task<string>> Template = new(MakeTemplateAsync);
+
+    private static readonly ConcurrentDictionary<string, bool> TemplateUsers = new(StringComparer.Ordinal);
 
     private static int _addresses;
 
@@ -63,11 +69,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         Directory.Move(folder, Beside("moved"));
         Files.Owner.MakeFolder(point);
         var disk = await SmallDisk.MountAsync(point, mebibytes, CancellationToken.None);
-        _ = await DatabasePrograms.RunHereAsync(
-            ["cp", "-aT", Beside("moved"), point],
-            TimeSpan.FromMinutes(2),
-            CancellationToken.None
-        );
+        await CopyFolderAsync(Beside("moved"), point);
         return disk;
     }
 
@@ -82,8 +84,12 @@ internal sealed class TestDatabase : IAsyncDisposable
     {
         Assert.SkipUnless(PostgresProgram.WhyUnavailable.Length == 0, PostgresProgram.WhyUnavailable);
         var directory = NewDirectory();
-        // Only the owner of the data may log in, as on Debian.
-        await RunAsync("initdb", "-D", directory["data"], "-A", "peer", "--no-sync", "--locale=C");
+        // Each further database of a test needs a system identifier of its own.
+        await (
+            TestContext.Current.Test is { } test && TemplateUsers.TryAdd(test.UniqueID, true)
+                ? CopyFolderAsync(await Template.Value, directory["data"])
+                : InitialiseAsync(directory["data"])
+        );
         await File.AppendAllTextAsync(
             Path.Combine(directory["data"], "postgresql.conf"),
             $"""
@@ -222,6 +228,25 @@ internal sealed class TestDatabase : IAsyncDisposable
         FileOwner.Give(directory.Root, Owner);
         return directory;
     }
+
+    private static async Task<string> MakeTemplateAsync()
+    {
+        var directory = NewDirectory();
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => directory.Dispose();
+        await InitialiseAsync(directory["data"]);
+        return directory["data"];
+    }
+
+    /// <summary>Only the owner of the data may log in, as on Debian.</summary>
+    private static Task InitialiseAsync(string data) =>
+        RunAsync("initdb", "-D", data, "-A", "peer", "--no-sync", "--locale=C");
+
+    private static async Task CopyFolderAsync(string from, string to) =>
+        _ = await DatabasePrograms.RunHereAsync(
+            ["cp", "-aT", from, to],
+            TimeSpan.FromMinutes(2),
+            CancellationToken.None
+        );
 
     private static async Task RunAsync(string program, params string[] arguments)
     {
