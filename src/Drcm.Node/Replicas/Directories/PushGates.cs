@@ -52,6 +52,13 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         return path;
     }
 
+    /// <summary>Whether a push has this lock file open.</summary>
+    public static bool IsInUse(string lockFile)
+    {
+        using var file = Posix.Open(lockFile, Posix.CloseOnExec, 0);
+        return !file.IsInvalid && SignalHolders(file, signal: 0);
+    }
+
     /// <summary>Closes the gate. When it returns true, no push is running.</summary>
     /// <param name="exceptToken">The file of this token stays; null: none does.</param>
     public async Task<bool> CloseAsync(string gate, long? exceptToken, CancellationToken cancellationToken)

@@ -19,9 +19,6 @@ internal sealed partial class Replicator
 
     private readonly ConcurrentDictionary<string, ListUse> _lists = new(StringComparer.Ordinal);
 
-    /// <summary>The directories that each list has offered since its last complete push.</summary>
-    private readonly ConcurrentDictionary<CopyPlace, bool> _offered = new();
-
     /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other
     /// lists.</summary>
     private async Task CheckListsAsync(ClusterState state, CancellationToken cancellationToken)
@@ -86,7 +83,7 @@ internal sealed partial class Replicator
         if (request.Directory.Length > 0)
         {
             var versions = _history.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), owner.Token);
-            _offered[new CopyPlace(name, request.Directory)] = true;
+            _changedLists.Offer(name, request.Directory);
             question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
         var permission = await (
@@ -99,6 +96,9 @@ internal sealed partial class Replicator
         var gate = PushGates.Pushing(name);
         await _gates.CloseAsync(gate, owner.Token.Value, cancellationToken);
         var ownLock = _gates.Open(gate, owner.Token.Value);
+        // Cron may start the script while its last run still pushes.
+        if (request.Directory.Length == 0 && !PushGates.IsInUse(ownLock))
+            _changedLists.BeginRun(name);
         var grant = new SyncGrant(
             LocalRole(),
             ActiveRole(),
@@ -150,7 +150,7 @@ internal sealed partial class Replicator
         if (isDirectory)
             BestEffort.Do(() => _history.Records.Change(place, record => record.Pushed()));
         else
-            BestEffort.Do(() => NoteLeftOut(place.Name));
+            _changedLists.EndRun(place.Name);
         var localRole = _self == primary ? "primary" : "backup";
         return
         [
@@ -161,17 +161,6 @@ internal sealed partial class Replicator
 
         static ControlAnswer Refused(string why) =>
             ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
-    }
-
-    /// <summary>Does for a directory that its list no longer has what <see cref="ChangedRows"/> does for a row.
-    /// </summary>
-    private void NoteLeftOut(CopyName list)
-    {
-        foreach (var place in _history.Records.All(list).Select(known => new CopyPlace(list, known.Directory)))
-        {
-            if (!_offered.TryRemove(place, out _) && place.Directory.Length > 0)
-                _history.Records.Change(place, record => record.Missing());
-        }
     }
 
     private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) =>

@@ -38,6 +38,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private readonly ITimer _leaseTimer;
     private readonly PushMeter _meter;
     private readonly ChangedRows _changedRows;
+    private readonly ChangedLists _changedLists;
     private long _leaseEndTicks;
     private volatile ImmutableSortedSet<ResourceId> _replicatedResources = ImmutableSortedSet<ResourceId>.Empty;
     private Func<Task<ClusterState>> _readState = () => Task.FromResult(ClusterState.Empty);
@@ -50,7 +51,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         (_self, _history, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
-        _changedRows = new ChangedRows(copies);
+        (_changedRows, _changedLists) = (new ChangedRows(copies), new ChangedLists(copies));
         _leaseTimer = time.CreateTimer(
             _ => EndPushesWithLease(),
             null,

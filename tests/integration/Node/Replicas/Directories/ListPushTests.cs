@@ -221,24 +221,30 @@ public sealed class ListPushTests : IDisposable
         Assert.Equal(isIncluded, _ownBook.Records.Of(place)!.AtLeast.Any(version => version.Includes(pushed)));
     }
 
+    /// <param name="steps">A run that fails has no end.</param>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task End_ListIsCompleteAgain_OnlyADirectoryThatItStillHasIncludesVersions(bool isListed)
+    [InlineData("begin push end begin push end begin", true)]
+    [InlineData("begin push begin push begin", true)]
+    [InlineData("begin push end begin end", false)]
+    [InlineData("begin push end begin begin", false)]
+    [InlineData("begin push begin end", false)]
+    public async Task Runs_OneLeavesADirectoryOut_ItIncludesNoVersion(string steps, bool isIncluded)
     {
         var place = new CopyPlace(List, _directory.Make("www"));
-        var ofDirectory = Request with { Directory = place.Directory, User = Environment.UserName, Token = 7 };
-        foreach (var hasLine in (bool[])[true, isListed])
+        _directory.Write("www/file", "");
+        var request = Request with { SetsAside = true, User = Environment.UserName, Token = 7 };
+
+        foreach (var step in steps.Split(' '))
         {
-            if (hasLine)
-            {
-                Assert.True((await AskAsync(ControlProtocol.SyncBegin, ofDirectory)).MayPush);
-                Assert.True((await AskAsync(ControlProtocol.SyncEnd, ofDirectory)).MayPush);
-            }
-            Assert.True((await AskAsync(ControlProtocol.SyncEnd, Request with { Token = 7 })).MayPush);
+            var command = step == "end" ? ControlProtocol.SyncEnd : ControlProtocol.SyncBegin;
+            var grant = await AskAsync(
+                command,
+                step == "push" ? request with { Directory = place.Directory } : request
+            );
+            Assert.True(grant.MayPush, grant.WhyNot);
         }
 
-        Assert.Equal(isListed, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
+        Assert.Equal(isIncluded, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
     }
 
     private static ActionRequest Stop(ResourceId resource, long token) =>
