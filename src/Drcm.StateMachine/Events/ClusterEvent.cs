@@ -105,7 +105,7 @@ public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation In
     /// of this event says that.</summary>
     public DateTimeOffset? RunsLeftFrom { get; init; }
 
-    /// <summary>How long ago the owner's lease had ended, if the slot was stopped for that.</summary>
+    /// <summary>How long ago clients lost the slot, if that was at the end of a lease or before a last push.</summary>
     public TimeSpan Delay { get; init; }
 }
 

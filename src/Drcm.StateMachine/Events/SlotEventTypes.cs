@@ -31,7 +31,11 @@ internal static class SlotEventTypes
                 RunsLeftFrom = f.HasValue(e?.RunsLeftFrom is not null) ? f.Time(e?.RunsLeftFrom) : null,
                 Delay = f.HasMore(e?.Delay > TimeSpan.Zero) ? f.Span(e?.Delay) : default,
             },
-        (e, _) => new(null, e.Slot, e.Token.Value)
+        (e, _) =>
+            new(null, e.Slot, e.Token.Value)
+            {
+                Detail = e.Delay > TimeSpan.Zero ? $"{(long)e.Delay.TotalMilliseconds} ms ago" : null,
+            }
     );
 
     public static readonly EventType ResourceFailed = Of<ResourceFailed>(

@@ -75,6 +75,9 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// <summary>False: the action changed nothing. A resource that was not here before is not here now.</summary>
     public bool HasBegun { get; init; } = true;
 
+    /// <summary>When the resource had stopped, if a last push of its directories followed.</summary>
+    public DateTimeOffset? StoppedAt { get; init; }
+
     /// <summary>For <see cref="ActionKind.Look"/>: sockets, timers and paths that would start the service again,
     /// separated by blanks.</summary>
     public string Triggers { get; init; } = "";

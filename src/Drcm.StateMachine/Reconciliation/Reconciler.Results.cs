@@ -107,7 +107,7 @@ public partial class Reconciler
         if (result.Outcome == ActionOutcome.Succeeded)
         {
             resource.BeKnown(now + AskInterval);
-            BeStopped(resource, action.Token, result.Detail, effects);
+            BeStopped(resource, action.Token, result.Detail, effects, result.StoppedAt);
             return;
         }
         if (result.IsFinal && resource.IsStartImpossible)
@@ -136,7 +136,13 @@ public partial class Reconciler
 
     /// <param name="how">What shows that the resource is stopped, if that is not the stop itself; empty: the stop shows
     /// it.</param>
-    private void BeStopped(LocalResource resource, LogIndex token, string how, IReconcilerEffects effects)
+    private void BeStopped(
+        LocalResource resource,
+        LogIndex token,
+        string how,
+        IReconcilerEffects effects,
+        DateTimeOffset? stoppedAt = null
+    )
     {
         var loss = resource.StoppedFor;
         if (loss is not null && !resource.IsToRestart && !RecordsOf(resource.Id).Exists(r => r.Token == token))
@@ -155,7 +161,7 @@ public partial class Reconciler
             if (resource.IsToRestart || record.Token > token)
                 continue;
             record.IsFinished = true;
-            record.LeaseEndedAt = loss?.At;
+            record.OutSince = stoppedAt ?? loss?.At;
             record.Detail = Words.Clip(how);
         }
         effects.Note($"stopped {resource.Id}{(how.Length > 0 ? $": {how}" : "")}");

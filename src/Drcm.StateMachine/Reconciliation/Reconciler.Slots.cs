@@ -18,8 +18,8 @@ public partial class Reconciler
 
         public int Failures { get; set; }
 
-        /// <inheritdoc cref="SlotReport.LeaseEndedAt"/>
-        public DateTimeOffset? LeaseEndedAt { get; set; }
+        /// <inheritdoc cref="SlotReport.OutSince"/>
+        public DateTimeOffset? OutSince { get; set; }
 
         public string Detail { get; set; } = "";
 
@@ -54,7 +54,7 @@ public partial class Reconciler
         if (_releasedEarly.TryGetValue(slot.Id.Resource, out var released) && released.Token == slot.Token)
         {
             record.IsFinished = true;
-            record.LeaseEndedAt = released.Loss.At;
+            record.OutSince = released.Loss.At;
             record.Detail = Words.Clip(released.Loss.Why);
         }
         return record;
@@ -104,7 +104,7 @@ public partial class Reconciler
                 new SlotReport(slot.Id, slot.Token, phase, record.Failures, record.Detail)
                 {
                     IsConflict = record.IsConflict,
-                    LeaseEndedAt = record.LeaseEndedAt,
+                    OutSince = record.OutSince,
                     Degraded = phase == RunPhase.Started ? resource?.Degraded : null,
                     WaitsFor = phase == RunPhase.Starting && resource is not null ? Awaited(resource, wanted) : null,
                     Halt = resource is null ? null : HaltOf(resource, phase),

@@ -300,7 +300,7 @@ internal sealed class AuditQueries : IDisposable
             row.Slot[..row.Slot.LastIndexOf('@')],
             former.Token
         );
-        var estimate = answers ? InTurn(row, end.Index) : row with { FromIndex = end.Index, From = end.At };
+        var estimate = answers ? InTurn(row, end.Index) : SinceStopped(row, end.Index, end.At);
         return script is not { } began
             ? estimate
             : estimate with
@@ -309,6 +309,22 @@ internal sealed class AuditQueries : IDisposable
                     Math.Clamp(began, Milliseconds(row.From), Math.Max(Milliseconds(row.From), Milliseconds(end.At)))
                 ),
             };
+    }
+
+    /// <summary>The outage from the moment when the slot had stopped. The event may have waited for a last push; its
+    /// detail has the milliseconds.</summary>
+    private OutageRow SinceStopped(OutageRow row, long index, DateTimeOffset at)
+    {
+        var delay = Number(
+            "select max(cast(detail as integer)) from events where id >= $1 * 2048 and id < ($1 + 1) * 2048 "
+                + "and event = 'resource.stopped' and slot = $2",
+            index,
+            row.Slot
+        );
+        if (delay == 0)
+            return row with { FromIndex = index, From = at };
+        var from = Time(Math.Max(Milliseconds(row.From), Milliseconds(at) - delay));
+        return row with { FromIndex = Math.Clamp(IndexAt(from), row.FromIndex, index), From = from };
     }
 
     /// <summary>The outage from the moment when the slots that need this one had stopped.</summary>

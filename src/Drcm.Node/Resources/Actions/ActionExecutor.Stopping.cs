@@ -30,8 +30,12 @@ internal sealed partial class ActionExecutor
         if (isBefore && Replicated is not null)
             await Replicated.HandOverAsync(request, killed);
         var result = await StopAsync(request, cancellationToken);
-        if (!isBefore && Replicated is not null && result.Outcome == ActionOutcome.Succeeded)
-            await Replicated.HandOverAsync(request, killed);
+        if (isBefore || Replicated is null || result.Outcome != ActionOutcome.Succeeded)
+            return result;
+        var (stoppedAt, push) = (TimeProvider.System.GetUtcNow(), Replicated.HandOverAsync(request, killed));
+        if (!push.IsCompleted)
+            result = result with { StoppedAt = stoppedAt };
+        await push;
         return result;
     }
 

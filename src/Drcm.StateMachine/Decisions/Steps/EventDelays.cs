@@ -12,7 +12,7 @@ internal static class EventDelays
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromMilliseconds(600);
 
     public static TimeSpan OfStop(ClusterState state, SlotReport slot, NodeReport owner) =>
-        state.Level >= FeatureLevel.Fifth && owner.Clock - slot.LeaseEndedAt is { Ticks: > 0 } age ? age : default;
+        state.Level >= FeatureLevel.Fifth && owner.Clock - slot.OutSince is { Ticks: > 0 } age ? age : default;
 
     /// <summary>The time since a majority has expired the node; zero if the event follows within D.</summary>
     public static TimeSpan OfDeath(ClusterState state, LeaderView view, NodeState node) =>

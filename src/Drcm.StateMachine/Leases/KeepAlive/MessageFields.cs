@@ -158,7 +158,7 @@ internal static class MessageFields
             Halt = f.HasValue(s?.Halt is not null)
                 ? f.Part(s?.Halt, static (ref f, h) => new Halt(f.Member(h?.Cause), f.Text(h?.Detail)))
                 : null,
-            LeaseEndedAt = f.HasValue(s?.LeaseEndedAt is not null) ? f.Time(s?.LeaseEndedAt) : null,
+            OutSince = f.HasValue(s?.OutSince is not null) ? f.Time(s?.OutSince) : null,
         };
 
     private static ResourceId Resource(ref StoredFields f, ResourceId r) =>

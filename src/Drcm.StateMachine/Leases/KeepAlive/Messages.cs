@@ -248,9 +248,9 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
     /// to.</summary>
     public Halt? Halt { get; init; }
 
-    /// <summary>When the lease ended for whose loss the slot was stopped, by <see cref="NodeReport.Clock"/>; null: it
-    /// was not stopped for that.</summary>
-    public DateTimeOffset? LeaseEndedAt { get; init; }
+    /// <summary>When clients lost a slot whose stop is reported late, by <see cref="NodeReport.Clock"/>: at the end of
+    /// the lease, or before a last push. Null: the report has waited for neither.</summary>
+    public DateTimeOffset? OutSince { get; init; }
 
     /// <summary>The resource does not run, because it failed. Its owner tries to start it again.</summary>
     public bool IsFailing => this is { Phase: RunPhase.Starting, Failures: > 0, WaitsFor: null, Halt: null };

@@ -1,5 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Node.History.AuditTool;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Xunit;
@@ -51,7 +52,7 @@ public sealed class PlannedOutageTests : IDisposable
     public void Outages_OwnerIsStillStopping_HasBegun()
     {
         var slot = _log.State.Slots.Values.First(s => s.Phase == SlotPhase.Started);
-        var revoked = Next(0, new SlotRevoked(slot.Id, slot.Token));
+        var revoked = Next(_log, 0, new SlotRevoked(slot.Id, slot.Token));
 
         _file.Project([.. _log.Entries, revoked]);
 
@@ -68,11 +69,29 @@ public sealed class PlannedOutageTests : IDisposable
 
         _file.Project([
             .. _log.Entries,
-            Next(0, new SlotRevoked(slot.Id, slot.Token)),
-            Next(1, new ResourceUnknown(slot.Id, slot.Token, incarnation, "it hangs")),
+            Next(_log, 0, new SlotRevoked(slot.Id, slot.Token)),
+            Next(_log, 1, new ResourceUnknown(slot.Id, slot.Token, incarnation, "it hangs")),
         ]);
 
         Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
+    }
+
+    [Theory]
+    [InlineData(0, 30)]
+    [InlineData(4, 26)]
+    [InlineData(99, 0)]
+    public void Outages_AddressWaitsForALastPush_BeginsBeforeThePush(int pushSeconds, int secondsAfterTheOrder)
+    {
+        var log = new RealisticLog(1, 7) { HasAddress = true }.Grow(0, TimeSpan.Zero);
+        var slot = log.State.Slots.Values.Single(s => s.Id.Resource.Kind == ResourceKind.Ip);
+        var stopped = new ResourceStopped(slot.Id, slot.Token, log.State.Nodes[slot.Owner!.Value].Incarnation)
+        {
+            Delay = TimeSpan.FromSeconds(pushSeconds),
+        };
+
+        _file.Project([.. log.Entries, Next(log, 0, new SlotRevoked(slot.Id, slot.Token)), Next(log, 1, stopped)]);
+
+        Assert.Equal(log.At.AddSeconds(secondsAfterTheOrder), Assert.Single(Outages(), o => o.Until is null).From);
     }
 
     private OutageRow[] Outages()
@@ -83,13 +102,13 @@ public sealed class PlannedOutageTests : IDisposable
     }
 
     /// <summary>An entry after the end of the log.</summary>
-    private CommittedEntry Next(int place, ClusterEvent happened) =>
+    private static CommittedEntry Next(RealisticLog log, int place, ClusterEvent happened) =>
         new(
-            _log.Entries[^1].Index + 1 + place,
+            log.Entries[^1].Index + 1 + place,
             1,
             EventCodec.Encode(
                 new EventBatch(
-                    _log.At + (StopTime * place),
+                    log.At + (StopTime * place),
                     "node:n1",
                     [new ReasonedEvent(happened, "an operator wants it elsewhere")]
                 )

@@ -27,6 +27,9 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
     /// <summary>How long an owner takes to stop a slot.</summary>
     public TimeSpan StopTime { get; init; }
 
+    /// <summary>Whether the cluster has a floating address beside its applications.</summary>
+    public bool HasAddress { get; init; }
+
     /// <summary>Time of the newest entry.</summary>
     public DateTimeOffset At => _at;
 
@@ -65,12 +68,16 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
         var text =
             "[CM_SERVER]\n[CM_APPLICATIONS]\n"
             + string.Concat(Applications().Select(a => $"{a}, root:root, true, true, true\n"));
+        if (HasAddress)
+            text += "[CM_IPADDRS]\nweb, 192.0.2.9, 24, eth0, /etc/drcm/resources/ipv4addr.sh\n";
         foreach (var (node, place) in Nodes.Select((n, i) => (n, i)))
         {
             text +=
                 $"[CM_NODE]\nnodename = {node}\nhostname = {node}\nkeep_alive_ip = 192.0.2.{place + 1}\n"
                 + $"node_applications = {string.Join(", ", Homes(place))}\n"
                 + $"node_backup_applications = {string.Join(", ", Backups(place))}\n";
+            if (HasAddress && place == 0)
+                text += "node_floating_ip_addrs = web\n";
         }
         Commit(
             new ReasonedEvent(
