@@ -22,15 +22,7 @@ internal static class DrillTimes
                 .ToListAsync();
             if (turn == 0)
                 turn = events.Find(e => e.Event == "node.activated")?.Index ?? long.MaxValue;
-            var ofSlot = events.ToLookup(e => e.Slot, StringComparer.Ordinal);
-            return (Moves(e => e.Index < turn), Moves(e => e.Index >= turn));
-
-            ImmutableArray<DrillMove> Moves(Func<EventLine, bool> isOfLeg) =>
-                [
-                    .. plan
-                        .Moving.Select(m => Of(m, ofSlot[m.Slot], [.. ofSlot[m.Slot].Where(isOfLeg)]))
-                        .OfType<DrillMove>(),
-                ];
+            return (Moves(plan.Moving, events, e => e.Index < turn), Moves(plan.Moving, events, e => e.Index >= turn));
         }
         catch (ControlException)
         {
@@ -38,8 +30,21 @@ internal static class DrillTimes
         }
     }
 
+    /// <summary>The moves of one direction.</summary>
+    public static ImmutableArray<DrillMove> Moves(
+        IEnumerable<ForecastOwnerLine> moving,
+        IEnumerable<EventLine> events,
+        Func<EventLine, bool> isOfLeg
+    )
+    {
+        var about = events.ToLookup(e => e.Slot ?? e.Resource, StringComparer.Ordinal);
+        return [.. moving.Select(m => Of(m, about[m.Slot], [.. OfSlot(m.Slot).Where(isOfLeg)])).OfType<DrillMove>()];
+
+        IEnumerable<EventLine> OfSlot(string slot) => about[slot].Concat(about[slot[..slot.LastIndexOf('@')]]);
+    }
+
     /// <param name="all">The events of the slot in both directions.</param>
-    /// <param name="events">Those of one direction.</param>
+    /// <param name="events">Those of one direction, with those of its resource.</param>
     /// <returns>Null: nothing has happened to the slot.</returns>
     private static DrillMove? Of(ForecastOwnerLine moving, IEnumerable<EventLine> all, EventLine[] events)
     {
@@ -47,6 +52,8 @@ internal static class DrillTimes
         var stopped = Array.Find(events, e => e.Event == "resource.stopped");
         var assigned = Array.FindLast(events, e => e.Event == "slot.assigned");
         var started = Array.FindLast(events, e => e.Event == "resource.started" && e.Index >= assigned?.Index);
+        // A primary has stopped long before its slot is revoked.
+        var takeover = Array.Find(events, e => e.Event == "database.takeover_begun" && e.Index < revoked?.Index);
         var from = revoked is null
             ? null
             : all.FirstOrDefault(e => e.Event == "slot.assigned" && e.Token == revoked.Token)?.Node ?? moving.Before;
@@ -58,7 +65,7 @@ internal static class DrillTimes
                 assigned?.Node,
                 Between(revoked, stopped),
                 Between(assigned, started),
-                Between(revoked, started)
+                Between(takeover ?? revoked, started)
             );
     }
 

@@ -9,8 +9,9 @@ internal sealed class ServiceTimes(TimeSpan began)
     private readonly SortedDictionary<SlotId, Gap> _open = [];
     private readonly List<ForecastOutage> _over = [];
 
-    /// <summary>The slot stops serving.</summary>
-    public void End(SlotId slot, TimeSpan now) => _open.TryAdd(slot, new Gap(now));
+    /// <summary>The slot stops serving. The history does not tell how long the promotion of a database takes.</summary>
+    public void End(SlotId slot, TimeSpan now) =>
+        _open.TryAdd(slot, new Gap(now) { IsExact = !slot.Resource.Kind.IsDatabase() });
 
     /// <summary>A step for a slot that does not serve takes a time that nobody knows.</summary>
     public void Blur(SlotId slot)
@@ -55,6 +56,6 @@ internal sealed class ServiceTimes(TimeSpan began)
     {
         public TimeSpan Begins { get; } = begins;
 
-        public bool IsExact { get; set; } = true;
+        public bool IsExact { get; set; }
     }
 }

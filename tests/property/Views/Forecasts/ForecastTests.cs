@@ -102,6 +102,20 @@ public sealed class ForecastTests
     }
 
     [Fact]
+    public void After_HistoryHasAllStarts_TheOutageOfADatabaseIsStillALowerBound()
+    {
+        var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
+        var starts = state.Definition!.Resources.Select(r => KeyValuePair.Create(r.Id, TimeSpan.FromSeconds(1)));
+        var times = RunTimes.None with { Starts = RunTimes.None.Starts.AddRange(starts) };
+
+        var outages = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), times)
+            .After(new WhatIf.NodeLost(N1))
+            .Outages;
+
+        Assert.False(Assert.Single(outages, o => o.Slot.Resource.Kind == ResourceKind.Postgres).IsExact);
+    }
+
+    [Fact]
     public void After_LossOfThePrimary_OnlyItsAddressStartsDuringThePromotion()
     {
         var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
