@@ -40,6 +40,6 @@ internal sealed class Resignation(LeaseView view)
         if (!(now - _neededAt > Pause) || !view.BrokenLinks.AreAllWhole(now))
             return null;
         _neededAt = null;
-        return canResign ? $"the witness {view.Node.Self} resigns as the leader: all links work again" : null;
+        return canResign ? $"the witness {view.Node.Self} resigns as the leader: all voters hear each other" : null;
     }
 }
