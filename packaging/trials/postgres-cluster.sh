@@ -28,7 +28,7 @@ sql() {
     printf '%s;\n' "${@:2}" | as_postgres "$1" "/usr/lib/postgresql/$installed/bin/psql" -XAtq -v ON_ERROR_STOP=1 shop
 }
 # as_client CONNINFO STATEMENT
-as_client() { "$hosts" client psql -XAtqw "host=$address connect_timeout=2 $1" -c "$2"; }
+as_client() { "$hosts" client psql -XAtqw "host=$address connect_timeout=15 $1" -c "$2"; }
 # until_all_answer STATEMENT ANSWER
 until_all_answer() {
     local k
