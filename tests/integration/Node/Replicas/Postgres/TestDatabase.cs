@@ -231,10 +231,11 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     private static async Task<string> MakeTemplateAsync()
     {
-        var directory = NewDirectory();
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => directory.Dispose();
-        await InitialiseAsync(directory["data"]);
-        return directory["data"];
+        // It is removed with the temporary folder of the whole run.
+        var folder = Directory.CreateTempSubdirectory("drcm-").FullName;
+        FileOwner.Give(folder, Owner);
+        await InitialiseAsync(folder);
+        return folder;
     }
 
     /// <summary>Only the owner of the data may log in, as on Debian.</summary>
