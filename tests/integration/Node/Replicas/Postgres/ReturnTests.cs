@@ -89,6 +89,8 @@ public sealed class ReturnTests
         foreach (var client in clients)
             await client.DisposeAsync();
         // The new copy takes that transaction as running until a checkpoint says otherwise.
+        // PostgreSQL 13 also needs a later commit.
+        await watcher.AskAsync("select txid_current()", None);
         await watcher.AskAsync("checkpoint", None);
         await old.UntilAsync(Rows, "1 3 4");
     }
