@@ -1,3 +1,5 @@
+using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -70,7 +72,7 @@ internal sealed class PgBackRestProgram(DatabaseFiles files, PgBackRestCommand c
         string[] arguments =
         [
             "restore",
-            $"--pg1-path={folder}",
+            Into(folder),
             "--no-link-all",
             .. Given("--link-map=").Length == 0 ? (string[])["--reset-link-map"] : [],
             "--archive-mode=preserve",
@@ -80,7 +82,7 @@ internal sealed class PgBackRestProgram(DatabaseFiles files, PgBackRestCommand c
         ];
         _ = await RunAsync(arguments, timeout, cancellationToken);
         // The line that pgBackRest writes lacks the site's prefix, and would take the lock of an asynchronous archiver.
-        string[] fetch = [$"--pg1-path={folder}", .. Given("--repo="), "--no-archive-async", "archive-get"];
+        string[] fetch = [Into(folder), .. Given("--repo="), "--no-archive-async", "archive-get"];
         var call = $"{Text} {string.Join(' ', fetch.Select(word => ShellWords.Quoted(word)))}";
         var value = PostgresSections.Quote(call.Replace("%", "%%", StringComparison.Ordinal) + " %f \"%p\"");
         var file = Path.Combine(folder, "postgresql.auto.conf");
@@ -89,6 +91,24 @@ internal sealed class PgBackRestProgram(DatabaseFiles files, PgBackRestCommand c
             .Where(line => PostgresSections.NameOf(line) != "restore_command");
         files.Owner.Store(file, string.Join('\n', others.Append($"restore_command = {value}\n")));
     }
+
+    /// <summary>Kills what still restores into this folder. pgBackRest outlives a daemon that was killed, and would
+    /// overwrite the next restore, with its target.</summary>
+    public static void KillOrphans(string folder)
+    {
+        foreach (var process in ProcessStat.All())
+        {
+            var words = BestEffort.Read(() => File.ReadAllText($"/proc/{process.Id}/cmdline"), "").Split('\0');
+            // In a container, the same path is another folder.
+            if (
+                words.Contains(Into(folder))
+                && FileFacts.Of($"/proc/{process.Id}/root{folder}")?.IsSameAs(FileFacts.Of(folder)) == true
+            )
+                _ = Posix.Kill(process.Id, Posix.SigKill);
+        }
+    }
+
+    private static string Into(string folder) => $"--pg1-path={folder}";
 
     /// <returns>The whole output.</returns>
     /// <exception cref="DatabaseException">It has failed. The message has its first error.</exception>

@@ -239,6 +239,7 @@ internal sealed class Restorer(ReplicaContext context, OwnFolders? ofRehearsal =
             await server.EndAsync();
         if (folder != OwnFolder || !HasCreatedFolder)
             return;
+        PgBackRestProgram.KillOrphans(folder);
         Folders.Remove(recorded => recorded.Path == folder);
         if (HasCreatedFolder)
             throw new DatabaseException($"{folder} cannot be deleted; end what uses it");

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -146,6 +147,40 @@ public sealed class RestorerTests : IAsyncDisposable
         {
             time.Now += 10;
             return open.IsCompleted;
+        }
+    }
+
+    [Fact]
+    public async Task Discard_ProgramOfAKilledDaemonStillRestores_OnlyThatOneIsKilled()
+    {
+        const int killed = 137;
+        var shop = _shop = await TestDatabase.MakeAsync();
+        var memory = new ReplicaStateFile(shop.Beside("copy"), new NodeId("n1"));
+        _context = new ReplicaContext("shop", shop.Files, memory, _ => shop.Address, TimeSpan.Zero, _ => { });
+        using var orphan = await StartAsync(_context.Folders.Make(Subject.OwnFolder));
+        using var backup = await StartAsync(shop.Files.Data);
+
+        await Subject.DiscardAsync(Subject.OwnFolder);
+
+        foreach (var process in (Process[])[orphan, backup])
+        {
+            process.StandardInput.Close();
+            await process.WaitForExitAsync(Test);
+        }
+        Assert.Equal((killed, 0), (orphan.ExitCode, backup.ExitCode));
+
+        static async Task<Process> StartAsync(string folder)
+        {
+            string[] words = ["-c", "echo; read line; true", "sh", $"--pg1-path={folder}"];
+            var start = new ProcessStartInfo("sh", words)
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            };
+            var process = Process.Start(start)!;
+            _ = await process.StandardOutput.ReadLineAsync(Test);
+            return process;
         }
     }
 
