@@ -32,9 +32,9 @@ internal sealed class ClosedReplica(DatabaseFiles files)
         await firstFinished;
     }
 
-    /// <summary>Waits until the server accepts sessions, has ended, or turns out to be closed.</summary>
+    /// <summary>Waits until the server accepts sessions, is told to stop, or turns out to be closed.</summary>
     public Task<bool> IsClosedAsync(CancellationToken cancellationToken) =>
-        IsClosedAsync(() => Postmaster.Of(files) is { IsReady: false }, cancellationToken);
+        IsClosedAsync(() => Postmaster.Of(files) is { IsReady: false, IsStopping: false }, cancellationToken);
 
     /// <summary>Reads the end of the replica's WAL from its files.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>

@@ -28,6 +28,26 @@ public sealed class DatabaseServerTests
     }
 
     [Fact]
+    public async Task IsClosedAsync_ShutdownHangs_DoesNotWaitForIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartPlainAsync();
+        await using var session = await database.OpenAsync();
+        await new DatabasePrograms(database.Files).RunAsync(
+            "pg_ctl",
+            ["stop", "-W", "-m", "smart", "-D", database.Files.Data],
+            TimeSpan.FromMinutes(2),
+            None
+        );
+        await Wait.UntilAsync(() => database.Server.Running is { IsStopping: true }, None);
+
+        var isClosed = new ClosedReplica(database.Files).IsClosedAsync(None);
+
+        Assert.True(isClosed.IsCompleted);
+        Assert.False(await isClosed);
+    }
+
+    [Fact]
     public async Task StopAsync_ArchiveHangs_EndsWithDataThatAreStoppedInOrder()
     {
         await using var database = await TestDatabase.MakeAsync();
