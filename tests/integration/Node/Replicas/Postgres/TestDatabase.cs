@@ -22,11 +22,10 @@ internal sealed class TestDatabase : IAsyncDisposable
     private const int Port = 5432;
     private const int SegmentLine = 6;
 
-    /// <summary>Empty data to copy, because <c>initdb</c> takes longer than most tests.</summary>
-    private static readonly Lazy<Task<string>> Template = new(MakeTemplateAsync);
-
+    private static readonly SemaphoreSlim TemplateLock = new(1, 1);
     private static readonly ConcurrentDictionary<string, bool> TemplateUsers = new(StringComparer.Ordinal);
 
+    private static string? _template;
     private static int _addresses;
 
     private readonly TemporaryDirectory _directory;
@@ -87,7 +86,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         // Each further database of a test needs a system identifier of its own.
         await (
             TestContext.Current.Test is { } test && TemplateUsers.TryAdd(test.UniqueID, true)
-                ? CopyFolderAsync(await Template.Value, directory["data"])
+                ? CopyFolderAsync(await TemplateAsync(), directory["data"])
                 : InitialiseAsync(directory["data"])
         );
         await File.AppendAllTextAsync(
@@ -227,6 +226,20 @@ internal sealed class TestDatabase : IAsyncDisposable
         var directory = new TemporaryDirectory();
         FileOwner.Give(directory.Root, Owner);
         return directory;
+    }
+
+    /// <summary>Empty data to copy, because <c>initdb</c> takes longer than most tests.</summary>
+    private static async Task<string> TemplateAsync()
+    {
+        await TemplateLock.WaitAsync(CancellationToken.None);
+        try
+        {
+            return _template ??= await MakeTemplateAsync();
+        }
+        finally
+        {
+            TemplateLock.Release();
+        }
     }
 
     private static async Task<string> MakeTemplateAsync()
