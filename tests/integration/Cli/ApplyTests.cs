@@ -9,6 +9,7 @@ namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>What <c>drcm config apply</c> adds to a file and asks before it sends it.</summary>
 [Calm]
+[Collection(Alone.Name)]
 public sealed class ApplyTests : IDisposable
 {
     private const string Terminal = "/usr/bin/script";

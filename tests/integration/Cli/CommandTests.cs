@@ -8,6 +8,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 [Calm]
+[Collection(Alone.Name)]
 public sealed class CommandTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ namespace Drcm.Integration.Tests.Cli;
 
 /// <summary><c>drcm drbd init</c> with two daemons that answer as a test wants.</summary>
 [Calm]
+[Collection(Alone.Name)]
 public sealed class DrbdInitTests
 {
     private static readonly string[] Words = ["drbd", "init", "r0", "--disk", "/dev/vdb,/dev/sdc", "--nodes", "n1,n2"];

@@ -6,6 +6,7 @@ namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>A cm.cfg that does not fit into a request to the daemon.</summary>
 [Calm]
+[Collection(Alone.Name)]
 public sealed class LargeFileTests : IDisposable
 {
     private const string Reason = "the file is too large for drcm config apply";

@@ -11,6 +11,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 [Calm]
+[Collection(Alone.Name)]
 public sealed class PostgresInitTests
 {
     private static readonly PostgresPlan Possible = new(

@@ -4,6 +4,7 @@ namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>Times are printed as <c>date</c> prints them.</summary>
 [Calm]
+[Collection(Alone.Name)]
 public sealed class TimeZoneTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
