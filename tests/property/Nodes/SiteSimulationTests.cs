@@ -57,6 +57,21 @@ public sealed class SiteSimulationTests
     }
 
     [Fact]
+    public void PrimaryIsLost_OneNodeDoesNotHearItsNeighbour_TheNeighbourMayTakeOver()
+    {
+        var story = ClusterStory.Parse(
+            """
+            cluster seed=30153 nodes=5 snapshots=0 sites-database
+            +2000 cut n2 n3 600000
+            +10000 check-causes n2 - 2000
+            +0 try-loss n1 n1 1
+            """
+        );
+
+        Assert.Equal("", new ClusterRun(story, Checked).Run(mustSettle: false).Violation);
+    }
+
+    [Fact]
     public void LinkWorksAgain_TheWitnessResigns()
     {
         var world = Holds(SiteStories.Database, "+0 cut-sites n1 - 6000", "+30000 wait n1 - 1");

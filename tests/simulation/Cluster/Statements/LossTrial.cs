@@ -68,7 +68,11 @@ internal static class LossTrial
     private static void CompareSuccessors(StatusChecks checks, ClusterStatus status, string lost)
     {
         foreach (var line in status.Databases.Where(d => d.Primary == lost && d.WhyHeld is null))
-            Expect(DatabaseCluster.Id, line.Successors);
+        {
+            // The status says "unknown" of a replica that it does not hear, so that one may take over too.
+            var unknown = line.Copies.Where(copy => copy.SilentMs is not null).Select(copy => copy.Node);
+            Expect(DatabaseCluster.Id, line.Successors.IsEmpty ? [] : [.. line.Successors, .. unknown]);
+        }
         foreach (var line in status.Disks.Where(d => d.Owner == lost && d.WhyHeld is null))
         {
             var ready = line.Copies.Where(copy => copy.Node != lost && copy.WhyNot is null);
