@@ -327,7 +327,8 @@ internal sealed class AuditQueries : IDisposable
         return row with { FromIndex = Math.Clamp(IndexAt(from), row.FromIndex, index), From = from };
     }
 
-    /// <summary>The outage from the moment when the slots that need this one had stopped.</summary>
+    /// <summary>The outage from the moment when the slots that need this one had stopped. Addresses do not count:
+    /// one may wait for the slot, as for a database, and clients need both.</summary>
     /// <param name="before">The entry in which the slot itself is stopped.</param>
     private OutageRow InTurn(OutageRow row, long before) =>
         !HasNeeds || before <= row.FromIndex + 1
@@ -335,7 +336,7 @@ internal sealed class AuditQueries : IDisposable
             : _connection
                 .Rows(
                     "select idx, at_ms from events e where id >= ($1 + 1) * 2048 and id < $2 * 2048 and event = "
-                        + "'resource.stopped' "
+                        + "'resource.stopped' and e.slot not like 'ip:%' "
                         + "and is_effective and exists (select 1 from needs n where n.subject = e.slot and n.slot = "
                         + "$3) order by id desc limit 1",
                     r => row with { FromIndex = r.GetInt64(0), From = Time(r.GetInt64(1)) },

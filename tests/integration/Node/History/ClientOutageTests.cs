@@ -40,6 +40,19 @@ public sealed class ClientOutageTests : IDisposable
     }
 
     [Fact]
+    public void Outages_AddressWaitsForASlowStopAndIsReportedFirst_IncludeThatStop()
+    {
+        _log.Revoke(100, CauseCode.Standby, Address, Service, Jobs);
+        _log.Stop(100, Jobs);
+        _log.Stop(107, Address);
+        _log.Stop(108, Service);
+        _log.Start(109, Address, "n2");
+        _log.Start(110, Service, "n2");
+
+        Assert.Contains($"{Service} 100-110 standby", Outages());
+    }
+
+    [Fact]
     public void Outages_OwnerDies_BeginWithItsSilenceAndEndWithTheService()
     {
         _log.At(100, new NodeDown(new NodeId("n1"), _log.State.Nodes[new NodeId("n1")].Round, [new("n2"), new("n3")]));
