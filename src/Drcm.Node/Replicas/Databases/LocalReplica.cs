@@ -399,6 +399,9 @@ internal sealed class LocalReplica : IAsyncDisposable
         await _controlLoop;
         var driver = _driver;
         await DisposeAsync();
+        // A start that was just cancelled may still bring up its server.
+        if (driver is { Server: null, HasStopped: false, StoppedAfter: null })
+            await Task.Delay(PollIntervalMax, Time, cancellationToken);
         if (driver is not null)
             await driver.StopServerAsync(cancellationToken);
     }
