@@ -130,6 +130,8 @@ internal sealed class ForecastHandler
             {
                 if (SlotId.TryParse(line.Slot ?? "", out var slot))
                     past.Add(line.Event, slot, line.At);
+                else if (ResourceId.TryParse(line.Resource ?? "", out var database))
+                    past.Add(line.Event, database);
             }
             return past.Result();
         }

@@ -48,6 +48,17 @@ public sealed class PastTimes(Topology topology)
             passage.Revoked = null;
     }
 
+    /// <summary>Takes the next event about a database. All its servers stop and start for an operator or a restore,
+    /// which takes far longer than a move.</summary>
+    public void Add(string name, ResourceId database)
+    {
+        if (name != ReplicaEventTypes.DatabaseStarted.Name)
+            return;
+        _stops.Remove(database);
+        foreach (var (_, passage) in _passages.Where(p => p.Key.Resource == database))
+            passage.Started = null;
+    }
+
     public RunTimes Result() => new(Medians(_starts), Medians(_stops));
 
     private static ImmutableSortedDictionary<ResourceId, TimeSpan> Medians(

@@ -46,6 +46,24 @@ public sealed class PastTimesTests
     }
 
     [Fact]
+    public void Result_StopAndStartOfAllServers_DoNotCount()
+    {
+        var database = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), new NodeId("n1"));
+
+        var times = After(
+            ("resource.started", database, 0),
+            ("slot.revoked", database, 10_000),
+            ("resource.stopped", database, 14_000),
+            ("database.started", database, 20_000),
+            ("slot.assigned", database, 20_000),
+            ("resource.started", database, 26_000)
+        );
+
+        Assert.Null(times.Of(database.Resource, StepKind.Stop));
+        Assert.Null(times.Of(database.Resource, StepKind.Start));
+    }
+
+    [Fact]
     public void Result_AddressThatOutlastedItsDatabase_CountsFromThere()
     {
         var database = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), new NodeId("n1"));
@@ -109,7 +127,12 @@ public sealed class PastTimesTests
             )
         );
         foreach (var (name, slot, at) in events)
-            past.Add(name, slot, DateTimeOffset.UnixEpoch.AddMilliseconds(at));
+        {
+            if (name.StartsWith("database.", StringComparison.Ordinal))
+                past.Add(name, slot.Resource);
+            else
+                past.Add(name, slot, DateTimeOffset.UnixEpoch.AddMilliseconds(at));
+        }
         return past.Result();
     }
 }
