@@ -228,7 +228,8 @@ replicate_list() {
         echo "ERROR - $tool not found; install rsync, openssh-client and util-linux" >&2
         exit 1
     done
-    ask_cluster "$name" || exit 1
+    find_lists "$name"
+    ask_cluster "$name" --rules "$(revision_of_lists)" || exit 1
     if ! may_push "$name"; then
         # So that it is there to be edited, on both nodes.
         make_list "$name" || exit 1
@@ -243,7 +244,6 @@ replicate_list() {
     # shellcheck disable=SC2034
     local SERVICENAME=$name BACKUPNODE=$push_to LOGfile
     LOGfile=$(log_file "${HOSTNAME%%.*}-$name-filesystem-sync")
-    find_lists "$name"
     [ ${#sync_lists[@]} -gt 0 ] || sync_lists=("$(list_of "$name")")
     check_lists "${sync_lists[@]}"
     [ "$list_is_good" = yes ] || exit 1

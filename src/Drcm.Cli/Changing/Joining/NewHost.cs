@@ -43,6 +43,7 @@ internal sealed partial class NewHost(string config, bool isSure)
         "incarnation.spare",
         "alerts.local",
         "pauses",
+        "revisions",
         ConfigurationVersion.Folder,
         .. CopyRecords,
     ];

@@ -39,7 +39,10 @@ internal static class ListCommands
             Description = "push over a copy with changes that this node lacks",
         };
         var directory = new Option<string>("--directory") { Description = "only this directory of the list" };
-        var rules = new Option<string>("--rules") { Description = "checksum of rsync's options for the directory" };
+        var rules = new Option<string>("--rules")
+        {
+            Description = "checksum of rsync's options; without --directory, of the list's change time",
+        };
         var setsAside = new Option<bool>("--sets-aside")
         {
             Description = "the script asks again with --directory, and keeps replaced files where the answer says",

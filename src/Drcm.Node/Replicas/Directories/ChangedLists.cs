@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>The directories that a run of their list has left out. They are treated like <see cref="ChangedRows"/>: the
-/// next push keeps what it replaces. A list is a script, so only its runs show what it has.</summary>
+/// next push keeps what it replaces. A list is a script, so it can name other directories without an edit.</summary>
 internal sealed class ChangedLists(CopyHistory copies)
 {
     private readonly ConcurrentDictionary<CopyName, ConcurrentDictionary<string, bool>> _offered = new();

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
@@ -8,11 +9,12 @@ namespace Drcm.Node.Replicas.Directories;
 /// a later state of another one any more, and the next push keeps what it replaces.</summary>
 internal sealed class ChangedRows(CopyHistory copies)
 {
-    private readonly ConcurrentDictionary<string, bool> _changed = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Revision> _unrecorded = new(StringComparer.Ordinal);
     private (string Row, string Copy)[]? _known;
+    private string? _knownAt;
 
     /// <summary>Compares the configuration with the former one. It uses no disk, because the loop calls it.</summary>
-    public void Follow(ClusterDefinition definition)
+    public void Follow(LogIndex index, ClusterDefinition definition)
     {
         (string Row, string Copy)[] now =
         [
@@ -22,25 +24,33 @@ internal sealed class ChangedRows(CopyHistory copies)
             where node.HomeResources.Contains(row.Follows) || node.Backups.Any(b => b.Resource == row.Follows)
             select (row.Name, $"{node.Id} {row.Follows} {CopyPlace.Of(row)}"),
         ];
-        var before = _known ?? now;
-        foreach (var (name, _) in before.Except(now).Concat(now.Except(before)))
-            _changed[name] = true;
-        _known = now;
+        var (before, at) = (_known ?? now, $"{index.Value}");
+        var changed = before
+            .Except(now)
+            .Concat(now.Except(before))
+            .Select(c => c.Row)
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var row in changed)
+            _unrecorded[row] = new Revision(at, null);
+        foreach (var row in definition.Replications.Where(r => !changed.Contains(r.Name)))
+        {
+            var since = _unrecorded.TryGetValue(row.Name, out var earlier) ? earlier.UnchangedSince : _knownAt ?? at;
+            _unrecorded[row.Name] = new Revision(at, since);
+        }
+        (_known, _knownAt) = (now, at);
     }
 
-    /// <summary>Records that the runs of these rows have ended. After a failure, the next call tries again.</summary>
+    /// <summary>Ends the runs of the rows that have changed, or may have while the daemon was down. After a failure,
+    /// the next call tries again.</summary>
     public void EndRuns()
     {
-        foreach (var (row, _) in _changed)
+        foreach (var entry in _unrecorded)
         {
-            if (BestEffort.Do(() => EndRun(new CopyName(row, IsList: false))))
-                _changed.TryRemove(row, out _);
+            var (row, (at, since)) = entry;
+            if (BestEffort.Do(() => copies.Revisions.See(new CopyName(row, IsList: false), at, since)))
+                _unrecorded.TryRemove(entry);
         }
     }
 
-    private void EndRun(CopyName name)
-    {
-        foreach (var (directory, _) in copies.Records.All(name))
-            copies.Records.Change(new CopyPlace(name, directory), record => record.Missing());
-    }
+    private sealed record Revision(string At, string? UnchangedSince);
 }

@@ -36,6 +36,15 @@ internal sealed class CopyHistory(string spoolDir)
         }
     }
 
+    public CopyRevisions Revisions
+    {
+        get
+        {
+            lock (_lock)
+                return field ??= new CopyRevisions(spoolDir, Records);
+        }
+    }
+
     public static string KeyOf(CopyName name) => name.IsList ? ListPrefix + name.Name : $"row-{name.Name}";
 
     /// <exception cref="IOException">The file is damaged or cannot be read. Then no push to or from this copy is

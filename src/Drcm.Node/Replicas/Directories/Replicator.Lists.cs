@@ -74,6 +74,8 @@ internal sealed partial class Replicator
             _history.Writing(name, owner.Token);
         if (request.Directory.Length == 0)
             _history.Records.NoteMissing(name);
+        if (request is { Directory: "", Rules: not "" and var revision })
+            _history.Revisions.See(name, revision, unchangedSince: revision);
         if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
             return [Denial(whyNot)];
         var other = _self == primary ? backup : primary;

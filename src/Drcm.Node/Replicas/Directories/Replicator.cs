@@ -84,9 +84,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         );
 
     /// <summary>Sets the configuration in force; on the loop's thread.</summary>
-    public void Follow(ClusterDefinition definition)
+    public void Follow(LogIndex index, ClusterDefinition definition)
     {
-        _changedRows.Follow(definition);
+        _changedRows.Follow(index, definition);
         _replicatedResources = [.. definition.Replications.Select(r => r.Follows)];
     }
 

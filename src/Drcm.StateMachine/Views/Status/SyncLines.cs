@@ -14,7 +14,8 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Directory">sync_begin, sync_end: the directory of the list whose push begins or ends.</param>
 /// <param name="User">sync_begin with a directory: account on the other node.</param>
 /// <param name="NewList">sync_begin with a directory: scripts before feature level 5 did not read its list.</param>
-/// <param name="Rules">With a directory: a word that changes when a push would replace other files.</param>
+/// <param name="Rules">With a directory: a word that changes when a push would replace other files.
+/// sync_begin without a directory: a word that changes with each edit of the list.</param>
 public sealed record SyncRequest(
     string Name = "",
     bool DryRun = false,

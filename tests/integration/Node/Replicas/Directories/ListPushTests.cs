@@ -173,7 +173,7 @@ public sealed class ListPushTests : IDisposable
             new Pusher(A, _ownBook, receiver, null!, null!, null!, clock),
             null!
         );
-        replicator.Follow(definition);
+        replicator.Follow(new LogIndex(1), definition);
         replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
         _ownBook.Writing(new CopyName("www", IsList: false), new LogIndex(7));
 
@@ -209,16 +209,42 @@ public sealed class ListPushTests : IDisposable
         _directory.Write("www/file", "");
         // Without a target, no rsync starts.
         _state = _state with { Definition = definition, Nodes = _state.Nodes.Remove(B) };
-        _replicator.Follow(definition);
+        _replicator.Follow(new LogIndex(1), definition);
         _ownBook.Writing(place.Name, token);
         _ = _ownBook.Records.Pushing(place, token);
         var pushed = _ownBook.Records.Of(place)!.AtLeast[^1];
 
-        _replicator.Follow(CmConfigReader.Read(file.Replace(text, edit, StringComparison.Ordinal)).Definition!);
-        _replicator.Follow(definition);
+        var edited = CmConfigReader.Read(file.Replace(text, edit, StringComparison.Ordinal)).Definition!;
+        _replicator.Follow(new LogIndex(2), edited);
+        _replicator.Follow(new LogIndex(3), definition);
         _ = await _replicator.AnswerAsync(ControlProtocol.SyncRun, Request with { Name = "www" }, 0, Test);
 
         Assert.Equal(isIncluded, _ownBook.Records.Of(place)!.AtLeast.Any(version => version.Includes(pushed)));
+    }
+
+    /// <param name="before">Indexes of the configurations that the daemon sees before its restart.</param>
+    /// <param name="after">The same after it.</param>
+    [Theory]
+    [InlineData(new[] { 1 }, new[] { 1 }, true)]
+    [InlineData(new[] { 1, 2 }, new[] { 2, 3, 4 }, true)]
+    [InlineData(new[] { 1 }, new[] { 3 }, false)]
+    [InlineData(new[] { 1 }, new[] { 3, 4 }, false)]
+    public void EndRuns_DaemonHasMissedAnApply_RowIncludesNoVersion(int[] before, int[] after, bool isIncluded)
+    {
+        var file = $"{Configuration}\n[CM_REPLICATION]\nwww, ip:web, {_directory.Make("www")}, mirror";
+        var definition = CmConfigReader.Read(file).Definition!;
+        var place = CopyPlace.Of(definition.Replications[0]);
+        _ = _ownBook.Records.Pushing(place, new LogIndex(7));
+
+        foreach (var indexes in new[] { before, after })
+        {
+            var rows = new ChangedRows(new CopyHistory(_directory["a"]));
+            foreach (var index in indexes)
+                rows.Follow(new LogIndex(index), definition);
+            rows.EndRuns();
+        }
+
+        Assert.Equal(isIncluded, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
     }
 
     /// <param name="steps">A run that fails has no end.</param>

@@ -391,6 +391,24 @@ public sealed class SetAsideStories
     }
 
     [Fact]
+    public async Task Script_LineLeftAndReturnedBetweenTwoRuns_OnlyTheNextPushKeepsWhatItReplaces()
+    {
+        const string list = "/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
+        await using var cluster = await SyncCluster.StartAsync(
+            "",
+            $"mkdir {Www}; echo 1 >{Www}/index; echo 1 >{Www}/old; echo RsyncMirror {Www} >{list}",
+            $"mkdir {Www}"
+        );
+        await cluster.OnAsync(1, $"{SyncCluster.Script}; cp -p {list} /var/saved; : >{list}");
+        await cluster.OnAsync(2, $"echo only >{Www}/extra");
+
+        await cluster.OnAsync(1, $"cp -p /var/saved {list}; {SyncCluster.Script}; rm {Www}/old; {SyncCluster.Script}");
+
+        Assert.Equal("extra=only", await cluster.AsideAsync(2, Www));
+        Assert.Equal("index", await cluster.OnAsync(2, $"ls {Www}"));
+    }
+
+    [Fact]
     public async Task Script_EachDirectoryOfAList_IsKeptUnlessItIsAnOlderState()
     {
         const string site = $"""

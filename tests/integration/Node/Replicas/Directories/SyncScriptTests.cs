@@ -101,9 +101,10 @@ public sealed class SyncScriptTests
             "SYNC_OVERWRITE=yes DRCM=/etc/drcm/bin/drcm /etc/drcm/file_system_sync/sync_www.sh",
             Test
         );
+        var revision = await SyncHost.ShellAsync(one, $"stat -c %.9Z {Conf}/www_sync_list.sh | cksum", Test);
         Assert.EndsWith(
             $"""
-            sync begin www node1 10.88.0.12 --sets-aside --overwrite
+            sync begin www node1 10.88.0.12 --sets-aside --rules {revision.Split(' ')[0]} --overwrite
             sync begin www node1 10.88.0.12 --sets-aside --directory {Files} --rules 3515105045 --user root --overwrite
             sync end www node1 10.88.0.12 --token 7 --directory {Files} --rules 3515105045 --overwrite
             sync end www node1 10.88.0.12 --token 7 --overwrite
