@@ -116,6 +116,8 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
             return $"the disk of {to} is full";
         if (output.Contains("Permission denied", StringComparison.Ordinal))
             return $"files under {directory} cannot be read here or written by {to}";
+        if (Has(output, "non-empty directory") && FolderInTheWay().Match(output) is { Success: true } folder)
+            return $"{directory}/{folder.Value} is no folder here, but one with files on {to}; move it away there";
         return $"rsync ended with {exitCode?.ToString(CultureInfo.InvariantCulture) ?? "a signal"}"
             + (FirstError(output) is { } error ? $": {error}" : LastLine(output));
     }
@@ -132,6 +134,9 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 
     [GeneratedRegex("""^rsync: .*".*""", RegexOptions.Multiline, Timeout.Infinite)]
     private static partial Regex FileError();
+
+    [GeneratedRegex("(?<=^could not make way for new [a-z ]+: ).+", RegexOptions.Multiline, Timeout.Infinite)]
+    private static partial Regex FolderInTheWay();
 
     [GeneratedRegex("""(?<=["/]\.[^"/]+\.)[A-Za-z0-9]{6}(?=")""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex TemporaryEnding();

@@ -187,6 +187,11 @@ public sealed class RsyncTests
         "rsync: mkstemp \"/srv/.a.x7Gq2Z\" failed: Read-only\nrsync: open \"b\"\nrsync error: some (code 23)\n",
         "rsync ended with 23: rsync: mkstemp \"/srv/.a.XXXXXX\" failed: Read-only"
     )]
+    [InlineData(
+        23,
+        "cannot delete non-empty directory: a/b\ncould not make way for new regular file: a/b\nrsync error: some\n",
+        "/srv/a/b is no folder here, but one with files on root@n2; move it away there"
+    )]
     public void Explain_Failure_CauseAndRemedy(int code, string output, string said) =>
         Assert.StartsWith(said, RsyncOutput.Explain(code, output, "root@n2", "/srv"), StringComparison.Ordinal);
 
