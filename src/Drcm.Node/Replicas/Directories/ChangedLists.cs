@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
@@ -19,15 +20,18 @@ internal sealed class ChangedLists(CopyHistory copies)
 
     public void EndRun(CopyName list)
     {
-        if (!_offered.TryRemove(list, out var offered))
-            return;
+        if (_offered.TryRemove(list, out var offered))
+            ChangeAll(list, (directory, record) => offered.ContainsKey(directory) ? record : record.Missing());
+    }
+
+    /// <summary>A run was refused, or came before this daemon's start, so nobody knows what it has left out. The
+    /// receiver of the next push then checks whether its files have changed.</summary>
+    public void MissRun(CopyName list) => ChangeAll(list, (_, record) => record.EndingRun());
+
+    private void ChangeAll(CopyName list, Func<string, CopyRecord, CopyRecord> change) =>
         BestEffort.Do(() =>
         {
-            foreach (var (directory, _) in copies.Records.All(list))
-            {
-                if (directory.Length > 0 && !offered.ContainsKey(directory))
-                    copies.Records.Change(new CopyPlace(list, directory), record => record.Missing());
-            }
+            foreach (var (directory, _) in copies.Records.All(list).Where(known => known.Directory.Length > 0))
+                copies.Records.Change(new CopyPlace(list, directory), record => change(directory, record));
         });
-    }
 }

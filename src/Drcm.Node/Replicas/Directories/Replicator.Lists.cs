@@ -68,6 +68,8 @@ internal sealed partial class Replicator
             [
                 ControlAnswer.Refused($"more than {ListsMax} lists", "put several directories into one", RefusedCode),
             ];
+        if (!_lists.ContainsKey(request.Name))
+            _changedLists.MissRun(name);
         _lists[request.Name] = new ListUse(new NodePair(primary, backup), user);
         var owner = ActiveSide.OfPair(state, primary, backup);
         if (owner.Node == _self)
@@ -115,8 +117,12 @@ internal sealed partial class Replicator
         );
         return [new ControlAnswer(Grant: grant)];
 
-        ControlAnswer Denial(string why) =>
-            new(Grant: new SyncGrant(LocalRole(), ActiveRole(), false, why, owner.Token.Value));
+        ControlAnswer Denial(string why)
+        {
+            if (request.Directory.Length == 0)
+                _changedLists.MissRun(name);
+            return new(Grant: new SyncGrant(LocalRole(), ActiveRole(), false, why, owner.Token.Value));
+        }
         string LocalRole() => _self == primary ? "primary" : "backup";
         // Without a lease, a node only knows which node was active last.
         string ActiveRole() =>

@@ -103,6 +103,10 @@ public sealed record CopyRecord
     /// earlier version.</summary>
     public CopyRecord Missing() => AtLeast.IsEmpty ? this : this with { AtLeast = [] };
 
+    /// <summary>The owner's record whose next push begins a run, so that the receiver looks for changed files.</summary>
+    public CopyRecord EndingRun() =>
+        Stage == CopyStage.Writing && Token != LogIndex.None ? this with { Token = LogIndex.None } : this;
+
     /// <summary>The owner's record after a complete push.</summary>
     public CopyRecord Pushed() => Stage == CopyStage.Stopped ? this with { Stage = CopyStage.HandedOver } : this;
 

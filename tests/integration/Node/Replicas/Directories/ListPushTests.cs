@@ -273,6 +273,32 @@ public sealed class ListPushTests : IDisposable
         Assert.Equal(isIncluded, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
     }
 
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task Begin_AfterARefusedRun_KeepsFilesOnlyIfTheyHaveChanged(
+        bool isRefused,
+        bool isChanged,
+        bool isKept
+    )
+    {
+        var run = Request with { SetsAside = true, User = Environment.UserName, Token = 7 };
+        var push = run with { Directory = _directory.Make("www") };
+        _directory.Write("www/file", "");
+        await AskAsync(ControlProtocol.SyncBegin, push);
+        await AskAsync(ControlProtocol.SyncEnd, push);
+        if (isChanged)
+            _otherBook.Records.Change(new CopyPlace(List, push.Directory), record => record with { QuietSince = 0 });
+
+        _state = isRefused ? _state with { Nodes = _state.Nodes.Remove(B) } : _state;
+        Assert.Equal(!isRefused, (await AskAsync(ControlProtocol.SyncBegin, run)).MayPush);
+        _state = State(SlotPhase.Started);
+
+        var grant = await AskAsync(ControlProtocol.SyncBegin, push);
+        Assert.Equal((true, isKept), (grant.MayPush, grant.Aside.Length > 0));
+    }
+
     private static ActionRequest Stop(ResourceId resource, long token) =>
         new(
             1,
