@@ -28,10 +28,14 @@ has_witness=1
 ask() {
     if ((has_witness)); then "$work/package/usr/lib/drcm/drcm" "$@" --run-dir "$work/run"; else on 2 drcm "$@"; fi
 }
-# Failures that are over count for ten minutes, unless an operator clears them.
+# Failures that are over count for ten minutes, unless an operator clears them. After its third death within an hour,
+# a host gets nothing back before an operator says so.
 healthy() {
+    local status node
     ask status --check && return
-    ! holds '.slots[].failures != []' ask status || ask resource clear group:data
+    status=$(ask status --json)
+    for node in $(jq -r '.nodes[] | select(.delays_failback).name' <<<"$status"); do ask node activate "$node"; done
+    ! jq -e 'any(.slots[]; .failures != [])' <<<"$status" || ask resource clear group:data
     return 1
 }
 address_of() { on "$1" ip -o -4 addr show dev eth0 | awk '{ sub("/.*", "", $4); print $4; exit }'; }
@@ -55,11 +59,7 @@ without_h2_as_leader() {
     until_true "$patience" "health with another leader" healthy
 }
 
-# After its third death within an hour, a host gets nothing back before an operator says so.
-power_on() {
-    "$hosts" start "$1" >&2
-    ask node activate "h$1" >/dev/null 2>&1 || true
-}
+power_on() { "$hosts" start "$1" >&2; }
 
 # configuration [LINE]: with a line for [CM_SERVER], there is no witness.
 configuration() {
