@@ -31,17 +31,26 @@ choose_options() {
     rsync_options+=(${delay:+"$delay"} ${BACKUP_SYNC_KBPS:+--bwlimit="$BACKUP_SYNC_KBPS"})
 }
 
-# Prints a checksum of the site's options $1, and of the files with patterns that they name.
+# Prints a checksum of the site's options $1, and of the files with patterns that they use for the directory $2.
 # When it changes, a push may replace files that earlier pushes have left alone.
 checksum_of_options() {
-    local rest=$1 named='--(exclude|include)-from[=[:space:]]+([^[:space:]]+)(.*)'
+    local named='(--(exclude|include|files)-from[= ]+|(--filter[= ]+|-f *)(merge|\.)[^_ ]*_)([^ ]+)(.*)'
+    local in_folders='(--filter[= ]+|-f *)(dir-merge|:)[^_ ]*_([^ ]+)(.*)' options=" ${1//[[:space:]]/ }" rest
+    [[ ! $options =~ \ -[[:alpha:]]*F ]] || options+=' -f :_.rsync-filter'
+    [[ ! $options =~ \ -([[:alpha:]]*C|-cvs-exclude) ]] || options+=' -f :_.cvsignore'
     {
         echo "$1"
+        rest=$options
         while [[ $rest =~ $named ]]; do
-            rest=${BASH_REMATCH[3]}
-            cat -- "${BASH_REMATCH[2]}" </dev/null 2>/dev/null || :
+            rest=${BASH_REMATCH[6]}
+            cat -- "${BASH_REMATCH[5]}" || :
         done
-    } | cksum | cut -d ' ' -f 1
+        rest=$options
+        while [[ $rest =~ $in_folders ]]; do
+            rest=${BASH_REMATCH[4]}
+            find "$2/" -name "${BASH_REMATCH[3]##*/}" -xtype f -exec cksum {} + | LC_ALL=C sort || :
+        done
+    } </dev/null 2>/dev/null | cksum | cut -d ' ' -f 1
 }
 
 # Prints why a push cannot have the option $1, or nothing.

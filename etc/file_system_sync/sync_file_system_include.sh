@@ -117,8 +117,8 @@ push_directory() {
     local ssh="${SSH:-ssh} -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
-    rules=$(checksum_of_options "$2")
     check_source "$directory" || return 0
+    rules=$(checksum_of_options "$2" "$directory")
     [ -n "$push_to" ] || return 0
     [ -z "${push_list:-}" ] || begin_directory "$directory" || return 0
     local check="{ test -d '${push_needs:-$directory}' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; }"

@@ -19,8 +19,8 @@ find_lists() {
     done
 }
 
-# Prints a word that changes with each edit of sync_lists, even with one that restores their text.
-revision_of_lists() { LC_ALL=C stat -L -c %.9Z -- "${sync_lists[@]}" 2>/dev/null | cksum | cut -d ' ' -f 1; }
+# Prints a word that changes with each edit of sync_lists or my_cluster_info.sh, even with an undone one.
+revision_of_lists() { LC_ALL=C stat -L -c %.9Z -- "$CFGFILE" "${sync_lists[@]}" 2>/dev/null | cksum | cut -d ' ' -f 1; }
 
 # Runs the lists in one shell. Prints what is noted on descriptor 5 meanwhile, then "end". Pipes, subshells and
 # background jobs of a list note there too, and are waited for. What a list itself prints goes to descriptor 4.

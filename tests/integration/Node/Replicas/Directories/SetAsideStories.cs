@@ -364,8 +364,11 @@ public sealed class SetAsideStories
         Assert.Equal($"{Www} 22", await cluster.OnAsync(2, $"echo {Www}* $(cat {Www}/index)"));
     }
 
-    [Fact]
-    public async Task Script_ListBeginsToDeleteOrExcludesLess_KeepsWhatThatReplaces()
+    [Theory]
+    [InlineData("--exclude-from=/var/excluded", "/var/excluded")]
+    [InlineData("--filter=merge_/var/excluded", "/var/excluded")]
+    [InlineData("-F", Www + "/.rsync-filter")]
+    public async Task Script_ListBeginsToDeleteOrExcludesLess_KeepsWhatThatReplaces(string option, string rules)
     {
         const string list = "/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
         await using var cluster = await SyncCluster.StartAsync(
@@ -374,19 +377,19 @@ public sealed class SetAsideStories
             $"mkdir {Www}"
         );
         await cluster.OnAsync(1, SyncCluster.Script);
-        await cluster.OnAsync(2, $"echo only >{Www}/extra; echo own >{Www}/local");
+        await cluster.OnAsync(2, $"echo only >{Www}/extra; echo own >{Www}/local; echo '- local' >{rules}");
 
         await cluster.OnAsync(
             1,
             $"""
-            echo local >/var/excluded
-            printf '%s\n' 'RYSNCargs="--delete --exclude-from=/var/excluded"' 'RsyncMirror {Www}' >{list}
+            echo '- local' >{rules}
+            printf '%s\n' 'RYSNCargs="--delete {option}"' 'RsyncMirror {Www}' >{list}
             {SyncCluster.Script}
             """
         );
         Assert.Equal("extra=only", await cluster.AsideAsync(2, Www));
 
-        await cluster.OnAsync(1, $": >/var/excluded; {SyncCluster.Script}");
+        await cluster.OnAsync(1, $": >{rules}; {SyncCluster.Script}");
         Assert.Equal("extra=only local=own", await cluster.AsideAsync(2, Www));
     }
 

@@ -101,7 +101,7 @@ public sealed class SyncScriptTests
             "SYNC_OVERWRITE=yes DRCM=/etc/drcm/bin/drcm /etc/drcm/file_system_sync/sync_www.sh",
             Test
         );
-        var revision = await SyncHost.ShellAsync(one, $"stat -c %.9Z {Conf}/www_sync_list.sh | cksum", Test);
+        var revision = await SyncHost.ShellAsync(one, $"stat -c %.9Z {Conf}/my_* {Conf}/www_* | cksum", Test);
         Assert.EndsWith(
             $"""
             sync begin www node1 10.88.0.12 --sets-aside --rules {revision.Split(' ')[0]} --overwrite
