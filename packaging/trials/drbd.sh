@@ -59,7 +59,11 @@ without_h2_as_leader() {
     until_true "$patience" "health with another leader" healthy
 }
 
-power_on() { "$hosts" start "$1" >&2; }
+# A busy leader may not take the activation now; healthy repeats it.
+power_on() {
+    "$hosts" start "$1" >&2
+    ask node activate "h$1" >&2 || true
+}
 
 # configuration [LINE]: with a line for [CM_SERVER], there is no witness.
 configuration() {
