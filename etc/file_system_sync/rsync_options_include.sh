@@ -6,6 +6,8 @@
 #   RYSNC, SSH      the commands that run rsync and ssh on this node
 
 RSYNC_PARTIAL=23
+# Ends a circle of filter files.
+MERGE_DEPTH_MAX=5
 
 # Sets the array rsync_options from the site's options $1. 1 with the reason: one of them cannot be obeyed.
 choose_options() {
@@ -34,23 +36,47 @@ choose_options() {
 # Prints a checksum of the site's options $1, and of the files with patterns that they use for the directory $2.
 # When it changes, a push may replace files that earlier pushes have left alone.
 checksum_of_options() {
-    local named='(--(exclude|include|files)-from[= ]+|(--filter[= ]+|-f *)(merge|\.)[^_ ]*_)([^ ]+)(.*)'
-    local in_folders='(--filter[= ]+|-f *)(dir-merge|:)[^_ ]*_([^ ]+)(.*)' options=" ${1//[[:space:]]/ }" rest
-    [[ ! $options =~ \ -[[:alpha:]]*F ]] || options+=' -f :_.rsync-filter'
-    [[ ! $options =~ \ -([[:alpha:]]*C|-cvs-exclude) ]] || options+=' -f :_.cvsignore'
+    local rest=$1 named='--(exclude|include|files)-from[=[:space:]]+([^[:space:]]+)(.*)'
     {
         echo "$1"
-        rest=$options
         while [[ $rest =~ $named ]]; do
-            rest=${BASH_REMATCH[6]}
-            cat -- "${BASH_REMATCH[5]}" || :
+            rest=${BASH_REMATCH[3]}
+            cat -- "${BASH_REMATCH[2]}" || :
         done
-        rest=$options
-        while [[ $rest =~ $in_folders ]]; do
-            rest=${BASH_REMATCH[4]}
-            find "$2/" -name "${BASH_REMATCH[3]##*/}" -xtype f -exec cksum {} + | LC_ALL=C sort || :
-        done
+        [[ ! " $1" =~ [[:space:]]-(-filter|-cvs-exclude|[[:alpha:]]*[fFC]) ]] || filters_of "$2" || :
     } </dev/null 2>/dev/null | cksum | cut -d ' ' -f 1
+}
+
+# Prints the filter rules that rsync reads for the directory $1. Their files may be in any folder, and name others.
+# Newer versions of rsync print only the place of a rule, so the files are read too.
+filters_of() {
+    local line options
+    choose_trial_options
+    # shellcheck disable=SC2154 # The caller sets it.
+    "${rsync_command[@]}" --debug=FILTER2 --list-only "${options[@]}" -- "$1/" |
+        LC_ALL=C grep -aE '^\[[a-z]+\] (add_rule|parse_filter_file.*\)$)' | LC_ALL=C sort -u |
+        while IFS= read -r line; do
+            echo "$line"
+            [[ ! $line =~ parse_filter_file\((.*),.*, ]] || with_merged "${BASH_REMATCH[1]}" "$MERGE_DEPTH_MAX" || :
+        done
+}
+
+# Prints the filter file $1 and those that it merges, up to the depth $2.
+with_merged() {
+    local merged
+    [ "$2" -gt 0 ] && [ -f "$1" ] && cat -- "$1" || return 0
+    sed -nE 's/^(merge|\.)[^ _]*[ _]//p' -- "$1" |
+        while IFS= read -r merged; do with_merged "$merged" $(($2 - 1)); done
+}
+
+# Sets the array options to rsync_options for a run that only reports: it is not quiet, and skips and deletes nothing.
+choose_trial_options() {
+    local word
+    options=()
+    for word in "${rsync_options[@]}"; do
+        [[ ! $word =~ ^-[[:alnum:]]+$ ]] || word=${word//[qu]/}
+        case $word in --delete* | - | --update | --quiet) ;; *) options+=("$word") ;; esac
+    done
 }
 
 # Prints why a push cannot have the option $1, or nothing.

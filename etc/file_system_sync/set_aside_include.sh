@@ -37,11 +37,8 @@ pattern_of() { printf '%s\n' "$1" | LC_ALL=C sed 's/[[*?]/[&]/g'; }
 
 # Prints what a copy of the directory $1 in the opposite direction would do, with more options of rsync.
 try_backwards() {
-    local word options=()
-    for word in "${rsync_options[@]}"; do
-        [[ ! $word =~ ^-[[:alnum:]]+$ ]] || word=${word//[qu]/}
-        case $word in --delete* | - | --update | --quiet) ;; *) options+=("$word") ;; esac
-    done
+    local options
+    choose_trial_options
     "${rsync_command[@]}" --dry-run "${options[@]}" "${@:2}" "${remote_options[@]}" \
         -- "$BACKUP_USER@$push_to:$(pattern_of "${push_base:-}$1")/" "$1/"
 }

@@ -368,6 +368,7 @@ public sealed class SetAsideStories
     [InlineData("--exclude-from=/var/excluded", "/var/excluded")]
     [InlineData("--filter=merge_/var/excluded", "/var/excluded")]
     [InlineData("-F", Www + "/.rsync-filter")]
+    [InlineData("-qF", "/var/.rsync-filter")]
     public async Task Script_ListBeginsToDeleteOrExcludesLess_KeepsWhatThatReplaces(string option, string rules)
     {
         const string list = "/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
