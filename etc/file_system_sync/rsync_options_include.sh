@@ -47,14 +47,17 @@ checksum_of_options() {
     } </dev/null 2>/dev/null | cksum | cut -d ' ' -f 1
 }
 
-# Prints the filter rules that rsync reads for the directory $1. Their files may be in any folder, and name others.
-# Newer versions of rsync print only the place of a rule, so the files are read too.
+# Prints the filter rules that rsync reads for the directory $1 on either node. Their files may be in any folder, and
+# name others. Newer versions of rsync print only the place of a rule, so this node's files are read too.
+# shellcheck disable=SC2154 # push_directory sets the variables.
 filters_of() {
     local line options
     choose_trial_options
-    # shellcheck disable=SC2154 # The caller sets it.
-    "${rsync_command[@]}" --debug=FILTER2 --list-only "${options[@]}" -- "$1/" |
-        LC_ALL=C grep -aE '^\[[a-z]+\] (add_rule|parse_filter_file.*\)$)' | LC_ALL=C sort -u |
+    local list=("${rsync_command[@]}" --debug=FILTER2 --8-bit-output --list-only "${options[@]}")
+    {
+        "${list[@]}" -- "$1/" || :
+        "${list[@]}" --remote-option=--debug=FILTER2 --rsh "$ssh" -- "$BACKUP_USER@$push_to:$(pattern_of "$1")/" || :
+    } | LC_ALL=C grep -aE '^\[[a-z]+\] (add_rule|parse_filter_file.*\)$)' | LC_ALL=C sort -u |
         while IFS= read -r line; do
             echo "$line"
             [[ ! $line =~ parse_filter_file\((.*),.*, ]] || with_merged "${BASH_REMATCH[1]}" "$MERGE_DEPTH_MAX" || :

@@ -118,8 +118,8 @@ push_directory() {
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
     check_source "$directory" || return 0
-    rules=$(checksum_of_options "$2" "$directory")
     [ -n "$push_to" ] || return 0
+    [ -z "${push_list:-}" ] || rules=$(checksum_of_options "$2" "$directory")
     [ -z "${push_list:-}" ] || begin_directory "$directory" || return 0
     local check="{ test -d '${push_needs:-$directory}' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; }"
     # The umask applies only to the folders that rsync makes for what it keeps.

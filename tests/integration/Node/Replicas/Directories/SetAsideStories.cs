@@ -391,7 +391,10 @@ public sealed class SetAsideStories
         Assert.Equal("extra=only", await cluster.AsideAsync(2, Www));
 
         await cluster.OnAsync(1, $": >{rules}; {SyncCluster.Script}");
-        Assert.Equal("extra=only local=own", await cluster.AsideAsync(2, Www));
+        await cluster.OnAsync(2, $"[ ! -s {rules} ] || : >{rules}");
+        await cluster.OnAsync(1, SyncCluster.Script);
+        Assert.Equal("index", await cluster.OnAsync(2, $"ls {Www}"));
+        Assert.StartsWith("extra=only local=own", await cluster.AsideAsync(2, Www), StringComparison.Ordinal);
     }
 
     [Fact]
