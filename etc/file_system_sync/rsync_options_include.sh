@@ -57,7 +57,7 @@ filters_of() {
     {
         "${list[@]}" -- "$1/" || :
         "${list[@]}" --remote-option=--debug=FILTER2 --rsh "$ssh" -- "$BACKUP_USER@$push_to:$(pattern_of "$1")/" || :
-    } | LC_ALL=C grep -aE '^\[[a-z]+\] (add_rule|parse_filter_file.*\)$)' | LC_ALL=C sort -u |
+    } | LC_ALL=C grep -aE '^\[[a-z]+\] (add_rule|parse_filter_file.*\)$)' | LC_ALL=C sort |
         while IFS= read -r line; do
             echo "$line"
             [[ ! $line =~ parse_filter_file\((.*),.*, ]] || with_merged "${BASH_REMATCH[1]}" "$MERGE_DEPTH_MAX" || :
