@@ -16,6 +16,10 @@ namespace Drcm.Node.Replicas.Postgres;
 /// clears what an earlier run or an administrator has left, and only then changes the role.</remarks>
 internal sealed class OrderRunner
 {
+    /// <summary>How long a replica puts off its first check after a takeover. The check loads both this server and the
+    /// new primary, while the first commits wait for them.</summary>
+    private static readonly TimeSpan FirstCheckDelay = TimeSpan.FromMilliseconds(300);
+
     private readonly ReplicaContext _context;
     private readonly LocalSession _localSession;
     private readonly MaintenanceHold _maintenance;
@@ -28,6 +32,7 @@ internal sealed class OrderRunner
     private readonly LostFiles _lostFiles;
     private bool _hasRunAnOrder;
     private bool _wasInTakeover;
+    private bool _delaysCheck;
 
     public OrderRunner(
         ReplicaContext context,
@@ -58,7 +63,7 @@ internal sealed class OrderRunner
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        _orderWork.IsFirstConnection = _wasInTakeover && order is Follow;
+        _delaysCheck = _orderWork.IsFirstConnection = _wasInTakeover && order is Follow;
         _wasInTakeover = order is DetachReplica or DemoteForSwitchover;
         _orderWork.ReportedProgress = new OrderProgress(order.Entry) { Loss = order.Loss };
         if (order is Follow)
@@ -116,6 +121,9 @@ internal sealed class OrderRunner
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
+        if (_delaysCheck)
+            await Task.Delay(FirstCheckDelay, _context.Time, cancellationToken);
+        _delaysCheck = false;
         // A detached replica may accept no session until it gets more WAL, and the checks need one.
         if (order is DetachReplica && !_postgres.RunningOrThrow.IsReady)
             return;

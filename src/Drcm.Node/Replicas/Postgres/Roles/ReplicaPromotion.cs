@@ -16,6 +16,12 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>Most promotions end within this time. Until then, drcm polls more often, and leaves out the costly
+    /// search for what holds up the replay.</summary>
+    private static readonly TimeSpan UsualTime = TimeSpan.FromMilliseconds(150);
+
+    private static readonly TimeSpan QuickPollInterval = TimeSpan.FromMilliseconds(3);
+
     /// <summary>Ends the sessions of clients if replay waits for one of their queries. Otherwise it could wait for
     /// <c>max_standby_streaming_delay</c>, by default 30 s.</summary>
     private const string FreeReplayQuery = $"""
@@ -68,12 +74,30 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
 
     private async Task FinishAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
+        if (!await EndsInUsualTimeAsync(session, cancellationToken))
+            await WaitForReplayAsync(session, cancellationToken);
+        server.WriteStandbySignal();
+    }
+
+    private async Task<bool> EndsInUsualTimeAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        var begun = server.Time.GetTimestamp();
+        while (server.Time.GetElapsedTime(begun) < UsualTime)
+        {
+            if (await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f")
+                return true;
+            await Task.Delay(QuickPollInterval, server.Time, cancellationToken);
+        }
+        return false;
+    }
+
+    private async Task WaitForReplayAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
         while (!await FreeReplayAsync(session, cancellationToken))
         {
             if (await limits.IsReplayPausedAsync(session, cancellationToken))
                 throw new DatabaseException("its WAL needs higher limits than it has");
             await Task.Delay(PollInterval, server.Time, cancellationToken);
         }
-        server.WriteStandbySignal();
     }
 }

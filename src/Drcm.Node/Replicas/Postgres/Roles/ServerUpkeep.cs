@@ -31,6 +31,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
         TlsRequirement? Tls
     )? _lastComparison;
     private string? _loginProblem;
+    private (string? Password, string Verifier) _nodeLogin = (null, "");
     private (int Reloads, string? LoadedAt, LogIndex? Entry) _comparisonInputs;
     private bool _isUnitMasked;
 
@@ -80,7 +81,16 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     public async Task EnsureNodeRoleAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         if (!context.Nodes().IsEmpty)
-            await NodeRole.EnsureAsync(session, context.Addresses(context.Self).Password, cancellationToken);
+            await NodeRole.EnsureAsync(session, NodeVerifier(), cancellationToken);
+    }
+
+    /// <summary>The verifier of the nodes' password. It is slow to compute by design, so the last one is kept.</summary>
+    private string NodeVerifier()
+    {
+        var password = context.Addresses(context.Self).Password;
+        if (_nodeLogin.Password != password)
+            _nodeLogin = (password, NodeRole.VerifierOf(password));
+        return _nodeLogin.Verifier;
     }
 
     /// <returns>What has to be corrected, each with its remedy.</returns>

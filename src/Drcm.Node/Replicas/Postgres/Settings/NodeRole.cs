@@ -56,10 +56,10 @@ internal static class NodeRole
                 + "first run ALTER ROLE drcm RENAME TO another name";
 
     /// <summary>Creates or corrects the role on a primary.</summary>
+    /// <param name="verifier">From <see cref="VerifierOf"/>.</param>
     /// <exception cref="DatabaseException">The server refuses.</exception>
-    public static async Task EnsureAsync(DatabaseSession session, string password, CancellationToken cancellationToken)
+    public static async Task EnsureAsync(DatabaseSession session, string verifier, CancellationToken cancellationToken)
     {
-        var verifier = VerifierOf(password);
         if (await session.OneAsync(IsRight, cancellationToken, verifier) is null)
             _ = await session.AskAsync(
                 Correct.Replace("VERIFIER", verifier, StringComparison.Ordinal),
@@ -69,7 +69,7 @@ internal static class NodeRole
 
     /// <summary>The SCRAM verifier, which PostgreSQL stores in place of the password (RFC 5802). So the password is in
     /// no log, and can be compared. The salt is derived from the password, which nobody can guess.</summary>
-    internal static string VerifierOf(string password)
+    public static string VerifierOf(string password)
     {
         var secret = Encoding.UTF8.GetBytes(password);
         var salt = SHA256.HashData([.. "drcm salt"u8, .. secret])[..SaltBytes];

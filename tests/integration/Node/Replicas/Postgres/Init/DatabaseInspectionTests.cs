@@ -42,7 +42,7 @@ public sealed class DatabaseInspectionTests
 
         await database.AskAsync("alter role drcm rename to application");
         await using (var session = await database.OpenAsync())
-            await NodeRole.EnsureAsync(session, "of a former key", Test);
+            await NodeRole.EnsureAsync(session, NodeRole.VerifierOf("of a former key"), Test);
         Assert.DoesNotContain((await TakeAsync(database)).Problems, IsAboutTheRole);
     }
 
