@@ -37,6 +37,9 @@ public static partial class SecretPlaces
             "pwd",
             "secret",
             "token",
+            "identified",
+            "@tcp(",
+            "@unix(",
             "bearer",
             "authorization",
             "key",
@@ -152,7 +155,8 @@ public static partial class SecretPlaces
     private static partial Regex FenceOption();
 
     [GeneratedRegex(
-        $$"""({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
+        $$"""({{Passwords}}|{{Keys}})["'\]]?\s*=>(\s+|(?=["'])){{Value}}"""
+            + $$"""|({{Passwords}}|community|key|(\b|_)pin)[_-]?\d*\s*=\s*{{Value}}"""
             + $$"""|({{Passwords}}|{{Keys}})(["']\s*:\s*|:\s+){{Value}}|\w-(token|secret|key):{{Value}}"""
             + $$"""|--([a-z]+-)?({{Passwords}}|(api|access|auth)-?key)\s+{{Value}}"""
             + $$"""|({{Passwords}}|{{Keys}})\\+"\s*:\s*\\+"(?<secret>.*?)(\\+"|$)"""
@@ -170,6 +174,9 @@ public static partial class SecretPlaces
             + $$"""|\b(check_snmp{{Words}}(?-i:-C)|snmp(get|walk){{Words}}(?-i:-c))\s*{{Value}}"""
             + $$"""|\bipmitool(\s+\S+){0,12}?\s+(?-i:-P)\s*{{Value}}"""
             + $$"""|(passw|secret|token)(?![\w.-]*(file|script|path)=)[\w.-]{1,40}={{Value}}"""
+            + $$"""|(?<![\w/.:@-])password\s*:\s*{{Value}}|<({{Passwords}})>(?<secret>[^<]+)</"""
+            + """|\b(password|identified(\s+with\s+\w+)?\s+by)\s+'(?<secret>([^']|'')+)'"""
+            + """|(?<![^\s"'=,])[\w.-]+:(?<secret>\S+)@(tcp|unix)\("""
             + $$"""|([?&](auth|sig|signature)|_auth)={{Value}}""",
         Options,
         matchTimeoutMilliseconds: 5000
@@ -186,7 +193,7 @@ public static partial class SecretPlaces
     /// <summary>A password with a slash or an apostrophe, which end the host elsewhere, or one at which a remark has
     /// cut the URL off. A port is none.</summary>
     [GeneratedRegex(
-        """://[\w.%-]+:(?!\d+([/',?]|$))((?<secret>[^\s"@]*[/'][^\s"@]*)@|(?<secret>[^\s"@/]+)$)""",
+        """://[\w.%-]*:(?!\d+([/',?]|$))((?<secret>[^\s"@]*[/'][^\s"@]*)@|(?<secret>[^\s"@/]+)$)""",
         Options,
         matchTimeoutMilliseconds: 5000
     )]
