@@ -46,6 +46,11 @@ internal sealed class CommandForwarder
     {
         if (_loop.IsRemoved)
             return CommandAnswer.Refused(RefusalCode.Invalid, PeerDoor.NoSay(_self));
+        if (_loop.IsLeftBehind)
+            return CommandAnswer.Refused(
+                RefusalCode.Invalid,
+                $"the cluster was recovered without {_self}, so it has no say; drcm status shows how it joins again"
+            );
         if (request is ConfigApplyRequest { AskedNode: null } apply)
             request = apply with { AskedNode = _self };
         var (command, whyNot) = OperatorCommands.Read(actor, request);

@@ -9,6 +9,9 @@ internal sealed partial class NodeLoop
     /// <summary>Whether this node was removed, or has not been added yet. On any thread.</summary>
     public bool IsRemoved => _core?.IsRemoved == true;
 
+    /// <summary>Whether the cluster was recovered without this node's spool. On any thread.</summary>
+    public bool IsLeftBehind => _core?.IsDiscarded == true;
+
     /// <summary>Whether everything that was committed before the daemon's start is applied. On any thread.</summary>
     public bool IsUpToDate => _core?.IsUpToDate == true;
 

@@ -23,6 +23,9 @@ public partial class NodeCore
     /// <inheritdoc cref="OwnConfiguration.IsRemoved"/>
     public bool IsRemoved => _file.IsRemoved(State);
 
+    /// <summary>Whether a recovered cluster refuses this node's spool.</summary>
+    public bool IsDiscarded { get; private set; }
+
     /// <inheritdoc cref="OwnConfiguration.IsUpToDate"/>
     public bool IsUpToDate => _file.IsUpToDate(State);
 

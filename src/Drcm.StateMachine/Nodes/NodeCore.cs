@@ -41,7 +41,6 @@ public partial class NodeCore
     private NodeReport? _reported;
     private TimeSpan? _lastStep;
     private NodeId? _unheard;
-    private bool _isDiscarded;
 
     public NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects)
         : this(options, now, effects, new LeaseCore(options, now)) { }
@@ -254,16 +253,16 @@ public partial class NodeCore
     /// <summary>Joins the other node's history if that is newer (T5). Exclusive resources are released first.</summary>
     private void GiveWay()
     {
-        if (_lease.View.Histories.IsDiscarded && !_isDiscarded)
+        if (_lease.View.Histories.IsDiscarded && !IsDiscarded)
         {
-            _isDiscarded = true;
+            IsDiscarded = true;
             _effects.Discarded(State.Definition ?? _options.Definition);
         }
         if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay)
             return;
         _held.EndInherited();
         // A discarded node gets no other log, and without one it would never probe for leftover resources.
-        if (_isDiscarded && _reconciler.WaitsToLook)
+        if (IsDiscarded && _reconciler.WaitsToLook)
             return;
         if (!_reconciler.HoldsExclusive && !_reconciler.IsActing)
             _generations.TakeOver(newer);

@@ -77,6 +77,9 @@ public sealed class RecoveryStories
         Assert.Empty((await HostView.OfAsync(first.Host, Test)).Resources);
         Assert.Empty((await HostView.OfAsync(second.Host, Test)).Resources);
 
+        var refused = await first.Control.CommandAsync(new NodeStandbyRequest("node3"), Test);
+        Assert.StartsWith("the cluster was recovered without node1", refused.Lines[0], StringComparison.Ordinal);
+
         // The refused nodes cannot reach the recovered one and restart. They remember the refusal, and do not form the
         // old cluster again.
         await cluster.Network.IsolateAsync(last.Host, Test);
