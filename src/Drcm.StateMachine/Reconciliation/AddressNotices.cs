@@ -35,6 +35,15 @@ internal sealed class AddressNotices
             Collect();
     }
 
+    /// <summary>Forgets trouble that is known to be over.</summary>
+    public void Withdraw(ResourceId address, AddressTrouble trouble)
+    {
+        if (!_notices.TryGetValue(address.Nickname, out var known) || known.Report.Trouble != trouble)
+            return;
+        _notices.Remove(address.Nickname);
+        Collect();
+    }
+
     /// <summary>Sets the trouble that lasts until the next call no longer contains it.</summary>
     public void Last(ImmutableArray<AddressReport> reports)
     {

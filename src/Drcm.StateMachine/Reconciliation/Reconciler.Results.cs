@@ -60,6 +60,9 @@ public partial class Reconciler
             case ActionOutcome.Succeeded:
                 resource.Phase = LocalPhase.Running;
                 resource.IsUnseen = false;
+                // This start has asked the neighbours again, and none has the address any more.
+                if (RecordsOf(resource.Id).Any(record => record.IsConflict))
+                    Notices.Withdraw(resource.Id, AddressTrouble.Claimed);
                 resource.FailuresInRow = 0;
                 resource.MonitorFailures = 0;
                 resource.NextMonitor = resource.HasEnded ? now : now + MonitorAgain;

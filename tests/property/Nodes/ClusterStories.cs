@@ -240,6 +240,7 @@ public sealed class ClusterStories
             (0, "start failed: as told"),
             (world.Truth.Slots[slot].Failures.Count, world.Truth.Slots[slot].LastFailure)
         );
+        Assert.NotEmpty(world.Truth.Slots[slot].Disturbances);
         isThere = false;
         Assert.True(
             world.RunUntil(
@@ -248,6 +249,8 @@ public sealed class ClusterStories
             ),
             Failure(world)
         );
+        world.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Empty(world.Truth.Slots[slot].Disturbances);
 
         ActionOutcome Answer(ActionRequest request)
         {

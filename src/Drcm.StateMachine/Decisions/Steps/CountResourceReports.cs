@@ -103,8 +103,8 @@ internal static class CountResourceReports
                 IsConflict = report.IsConflict,
             },
             report.IsConflict
-                ? $"{slot.Id} is not started on {node.Id}{Because(report)}: tried again there, because a host outside "
-                    + "of the cluster blocks it for every node"
+                ? $"{slot.Id} is not started on {node.Id}{Because(report)}: tried again there, because another host "
+                    + "blocks it for every node"
                 : $"{slot.Id} failed on {node.Id}{Because(report)}{Until(plan.State, slot, total)}"
         );
     }
