@@ -27,6 +27,10 @@ internal sealed class LogsPrinter(ControlClient client, LogsRequest request, str
         Print(lines.TakeLast(count ?? NodeLogs.LinesMax));
         foreach (var (tail, answer) in tails.Zip(answers))
             PrintNotes(tail, answer);
+        if (Has("postgres"))
+            Screen.Complain("drcm: PostgreSQL's errors and warnings may quote data, and are only in its own log file");
+        if (Has("cron"))
+            Screen.Complain("drcm: the output of jobs is not shown; cron mails it");
         var wanted = count ?? int.MaxValue;
         if (answers.Any(a => a.IsCut && a.Lines.Length < wanted) || (count is null && lines.Count > NodeLogs.LinesMax))
             Screen.Complain($"drcm: earlier lines do not fit; {Elsewhere}");
@@ -39,6 +43,9 @@ internal sealed class LogsPrinter(ControlClient client, LogsRequest request, str
             Screen.Complain("drcm: no lines were found; drcm events tail shows what drcm itself has done");
         return ExitCodes.Success;
     }
+
+    private bool Has(string kind) =>
+        (request.Resources ?? []).Any(resource => resource.StartsWith($"{kind}:", StringComparison.Ordinal));
 
     private async Task FollowAsync(NodeTail tail, CancellationToken cancellationToken)
     {

@@ -125,6 +125,12 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
     private static bool MayRun(NodeDefinition node, ResourceId resource) =>
         node.HomeResources.Contains(resource) || node.Backups.Any(slot => slot.Resource == resource);
 
+    /// <summary>A unit, and the service that it starts by default.</summary>
+    internal static string[] UnitsOf(string unit) =>
+        Path.GetExtension(unit) is ".timer" or ".socket" or ".path"
+            ? [unit, Path.ChangeExtension(unit, "service")]
+            : [unit];
+
     /// <summary>With both <c>--since</c> and <c>--lines</c>, journalctl would print the oldest lines.</summary>
     private ScriptCall JournalCall(string unit, DateTimeOffset? since, int count) =>
         new()
@@ -141,7 +147,8 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
                 "--quiet",
                 "--no-hostname",
                 "--output=short-unix",
-                $"--unit={unit}",
+                "--all",
+                .. UnitsOf(unit).Select(name => $"--unit={name}"),
                 since is { } first && TimeProvider.System.GetUtcNow() - first < ShortTime
                     ? $"--since=@{first.ToUnixTimeSeconds()}"
                     : $"--lines={count + 1}",

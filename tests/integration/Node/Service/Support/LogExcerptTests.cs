@@ -90,6 +90,12 @@ public sealed class LogExcerptTests : IDisposable
         Assert.Equal((Start, "LOG:  ready"), (entry.At, entry.Text));
     }
 
+    [Theory]
+    [InlineData("report.daily.timer", "report.daily.timer report.daily.service")]
+    [InlineData("nginx.service", "nginx.service")]
+    public void UnitsOf_UnitThatStartsAService_HasBoth(string unit, string units) =>
+        Assert.Equal(units.Split(' '), LogsHandler.UnitsOf(unit));
+
     [Fact]
     public void Take_AnswersOverlapOrFail_GivesEachLineOnce()
     {
