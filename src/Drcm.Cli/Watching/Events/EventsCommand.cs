@@ -82,7 +82,9 @@ internal static class EventsCommand
         UnknownName? unknown = null;
         if (request.Node is not null || request.Resource is not null)
         {
-            var (status, filter) = (await client.StatusAsync(cancellationToken), EventFilter.Of(request));
+            var status = await client.StatusAsync(cancellationToken);
+            request = request with { Resource = EventNamesKnown.Meant(request.Resource, status) };
+            var filter = EventFilter.Of(request);
             unknown = EventNamesKnown.Subject(filter, status);
             request = request with { GroupMembers = filter.In(status).Members };
         }

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 
@@ -55,6 +56,8 @@ internal static class AlertCommands
 
     public static void Silence(Plan plan, SilenceAlerts command)
     {
+        if (!IsKnown(plan.State, command.Subject) && ServicesOf(plan.State, command.Subject) is [var service])
+            command = command with { Subject = service.Id.ToString() };
         if (!IsKnown(plan.State, command.Subject))
         {
             plan.Refuse(
@@ -73,6 +76,13 @@ internal static class AlertCommands
                     + $"{command.Until.ToUniversalTime():yyyy-MM-dd HH:mm:ss} UTC"
         );
     }
+
+    private static ServiceDefinition[] ServicesOf(ClusterState state, string unit) =>
+        [
+            .. (state.Definition?.Resources ?? [])
+                .OfType<ServiceDefinition>()
+                .Where(s => ServiceDefinition.IsSameUnit(s.ServiceName, unit)),
+        ];
 
     private static bool IsKnown(ClusterState state, string name) =>
         name == AlertState.Everything

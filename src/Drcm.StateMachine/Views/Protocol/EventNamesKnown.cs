@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;
@@ -22,6 +23,15 @@ public static class EventNamesKnown
                 ? $"did you mean {near}?"
                 : $"families are {string.Join(", ", families)}; docs/events.md lists all"
         );
+    }
+
+    /// <summary>The service, if the name is only that of its unit; otherwise the name itself.</summary>
+    public static string? Meant(string? name, ClusterStatus status)
+    {
+        if (name is null || Subject(new EventFilter(null, null, name), status) is null)
+            return name;
+        var services = status.Slots.Where(slot => slot.Kind == ResourceKind.Service.Word());
+        return services.FirstOrDefault(slot => ServiceDefinition.IsSameUnit(slot.Description, name))?.Resource ?? name;
     }
 
     /// <summary>Compares the names with the present cluster. Nodes and resources that have left it may still have

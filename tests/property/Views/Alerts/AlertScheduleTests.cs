@@ -177,6 +177,14 @@ public sealed class AlertScheduleTests
     }
 
     [Fact]
+    public void Silence_OfAUnit_IsForItsService()
+    {
+        Ask(new SilenceAlerts("web.service", _world.Wall + TimeSpan.FromHours(1), "operator ada"));
+
+        Assert.Equal("service:web", Assert.Single(AlertState.Of(_world.State).Silences).Key);
+    }
+
+    [Fact]
     public void Silence_OfNobody_IsRefused() =>
         Assert.Equal(
             "n9 is neither a node nor a resource of this cluster, nor 'all'; 'drcm status' lists them",
