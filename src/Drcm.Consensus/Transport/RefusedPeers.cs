@@ -6,7 +6,8 @@ namespace Drcm.Consensus.Transport;
 /// oldest is dropped.</summary>
 public sealed class RefusedPeers
 {
-    internal const string OtherKey = "it does not have this cluster's auth key";
+    internal const string OtherKey =
+        "the auth keys differ; if a node has missed a rotation, copy .auth/authkey to it, and restart drcm there";
 
     /// <summary>Number of peers that are remembered.</summary>
     public const int PeersMax = 64;

@@ -3,6 +3,7 @@ using Drcm.Cli.Watching.Status;
 using Drcm.Property.Tests.Decisions.Scenarios;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Views.Alerts;
+using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
@@ -74,6 +75,26 @@ public sealed class BriefingTests
         Assert.Equal(HealthLevel.Critical, brief.Severity);
         Assert.StartsWith("1 node down: n1;", brief.Cause, StringComparison.Ordinal);
         Assert.StartsWith("1 resource running nowhere: service:store@n1", brief.Effects[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Of_ResourcesAreAwayForTwoReasons_NeitherIsGivenForAll()
+    {
+        var run = Play(
+            "config three",
+            "boot n1 n2 n3",
+            "quietly run",
+            "standby n1",
+            "quietly run",
+            "die n2",
+            "expire n2 by n1 n3",
+            "quietly run"
+        );
+
+        var away = Health.Of(StatusOf(run)).Findings.Single(finding => finding.Code == "away");
+
+        Assert.Equal(["n1", "n2"], away.Because.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
+        Assert.Contains(Briefing.Of(StatusOf(run)), brief => brief.Cause == away.Told);
     }
 
     [Theory]
@@ -166,6 +187,15 @@ public sealed class BriefingTests
         Assert.Equal(
             shown,
             ShortNames.Of(StatusOf(Play("upgrade n1 n2 n3", "config three-checks", "quietly run"))).In(text)
+        );
+
+    [Theory]
+    [InlineData("postgresql", "service:db")]
+    [InlineData("db", "db")]
+    public void Meant_NameOfAUnit_IsItsService(string name, string meant) =>
+        Assert.Equal(
+            meant,
+            EventNamesKnown.Meant(name, StatusOf(Play("upgrade n1 n2 n3", "config three-group", "quietly run")))
         );
 
     [Fact]

@@ -209,6 +209,25 @@ public sealed partial class HealthTests
     }
 
     [Fact]
+    public void Of_NoQuorumBecauseOfARefusal_AdvisesNoRecovery()
+    {
+        var alone = Good with
+        {
+            Cluster = Good.Cluster with { HasQuorum = false, LeaseRemainingMs = 0 },
+            Nodes = [],
+            Refused = [new("192.0.2.2", "n2", "the auth keys differ", 0)],
+        };
+
+        var finding = Health.Of(alone).Findings.Single(f => f.Code == "no-quorum");
+
+        Assert.EndsWith(
+            "n2 runs, but there is no connection: the auth keys differ.",
+            finding.Text,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public void Of_AHostThatARecoveryLeftBehind_SaysNothingButHowToBringItBack()
     {
         var left = Good with

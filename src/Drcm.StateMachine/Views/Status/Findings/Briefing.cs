@@ -137,15 +137,30 @@ public static class Briefing
             )
             .ToList()
         where slots.Count > 0
-        select $"Since {node.Name} is down, {Names([.. slots.Select(slot => $"{slot.Slot} runs on {slot.Owner}")])}.";
+        select $"Since {node.Name} is down, {Names(Places(status, slots))}.";
+
+    /// <summary>Where the slots run. A whole group is named once.</summary>
+    private static ImmutableArray<string> Places(ClusterStatus status, List<SlotLine> slots)
+    {
+        var ids = slots.Select(slot => slot.Slot).ToHashSet(StringComparer.Ordinal);
+        var names = Grouped(status, slot => ids.Contains(slot.Slot)).ToHashSet(StringComparer.Ordinal);
+        var places = slots.Select(slot =>
+            $"{(names.Contains(slot.Slot) ? slot.Slot : slot.Group)} runs on {slot.Owner}"
+        );
+        return [.. places.Distinct(StringComparer.Ordinal)];
+    }
 
     /// <summary>The finding about a node that explains this one; null: there is none.</summary>
     private static Finding? NodeCause(ImmutableArray<Finding> findings, Finding effect) =>
         effect.CausedBy is null or "failing"
             ? null
-            : findings.FirstOrDefault(cause =>
-                cause.Code == effect.CausedBy && cause.Subjects.Contains(effect.Because.First())
-            );
+            : findings.FirstOrDefault(cause => cause.Code == effect.CausedBy && Explains(cause, effect));
+
+    /// <summary>Each resource is away, or lacks a backup, for a reason of its own. So one cause has to cover all.</summary>
+    private static bool Explains(Finding cause, Finding effect) =>
+        effect.Code is "away" or "no-backup"
+            ? effect.Because.All(cause.Subjects.Contains)
+            : cause.Subjects.Contains(effect.Because.First());
 
     private static IEnumerable<string> Effects(Finding[] effects)
     {

@@ -178,8 +178,7 @@ internal static class ClusterFindings
                 $"No quorum: {self} reaches no majority of the voters, so nothing is started or moved"
                     + (hasLease || status.IsOfWitness ? "" : $", and {self} has released what is exclusive")
                     + OwnServers.Of(status),
-                "bring nodes or links back"
-                    + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "")
+                WayToQuorum(status)
             ),
             { Pair: { IsAlone: true, WhyNotAlone: { } stopped } } when !hasLease => new(
                 Critical,
@@ -204,6 +203,13 @@ internal static class ClusterFindings
             _ => null,
         };
     }
+
+    /// <summary>A host that refuses this one is not lost, so a recovery would make a second cluster.</summary>
+    private static string WayToQuorum(ClusterStatus status) =>
+        status.Refused.Where(r => r.Node is not null).MinBy(r => r.Node, StringComparer.Ordinal) is { } peer
+            ? $"{peer.Node} runs, but there is no connection: {peer.Reason}"
+            : "bring nodes or links back"
+                + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "");
 
     private static string EndOfSolo(ClusterStatus status, string alone) =>
         status.Cluster.FeatureLevel >= FeatureLevel.Fifth

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
@@ -163,12 +164,16 @@ internal static class SlotFindings
         if (Away(status, staysAway: true) is { IsEmpty: false } kept)
         {
             var home = status.Slots.First(s => s.Slot == kept[0] || s.Group == kept[0]).Home;
+            var isReady = status.Nodes.Any(n =>
+                n.Name == home && n is { Status: NodeStatus.Up, Standby: StandbyKind.None }
+            );
             yield return Several(
                 Good,
                 "stays-away",
                 kept,
                 "on a backup node, to stay there (failback = manual)",
                 $"drcm resource move {Quoted(kept[0])} {home} brings {(kept.Length == 1 ? "it" : "the first one")} home"
+                    + (isReady ? "" : $" once {home} is back")
             );
         }
         foreach (var left in status.Slots.Where(s => Health.IsLeft(status, s)).GroupBy(s => s.Owner!, s => s.Slot))
