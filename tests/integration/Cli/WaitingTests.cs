@@ -12,6 +12,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>How long <c>--wait</c> waits, with a daemon that reports one status after the other.</summary>
+[Collection(Alone.Name)]
 public sealed class WaitingTests
 {
     private const string Web = "ip:web@n1";
