@@ -38,7 +38,6 @@ allow_monitoring() { grep -o 'install -m 0440 [^`]*' "$root/docs/alerts.md"; }
 nagios() {
     local plugin='sudo -u nagios /usr/lib/nagios/plugins/check_drcm --sudo'
     first_file
-    on 1 useradd --system nagios
     typed 1 "$plugin" UNKNOWN 3
     typed 1 "$(allow_monitoring)"
     typed 1 "$plugin" 'DRCM OK'
