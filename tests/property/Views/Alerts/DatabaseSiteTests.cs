@@ -278,7 +278,7 @@ public sealed class DatabaseSiteTests
             Health.Of(Status).Incidents.Single(i => i.Key == "node-down:n3").Why,
             StringComparison.Ordinal
         );
-        Assert.Contains("postgres:shop@n1 runs on n1", Briefing.Of(Status)[0].Effects[0], StringComparison.Ordinal);
+        Assert.Contains("group:shop runs on n1", Briefing.Of(Status)[0].Effects[0], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class BriefingTests
             "config three",
             "boot n1 n2 n3",
             "quietly run",
-            "standby n1",
+            "command standby n1",
             "quietly run",
             "die n2",
             "expire n2 by n1 n3",
