@@ -86,7 +86,11 @@ firewall() {
 }
 
 # removals LINE: runs the line on n1, and prints each removal of the floating address in the next seconds.
-removals() { echo "timeout 8 ip -4 monitor address | grep 'Deleted.* $net.50/' & sleep 1; $1 >/dev/null && wait"; }
+# It skips the one with which drcm itself puts that address behind the host's own.
+removals() {
+    local others="sed '/ $net.11.*secondary/,+1d' | grep 'Deleted.* $net.50/'"
+    echo "timeout 8 ip -oneline -4 monitor address | $others & sleep 1; $1 >/dev/null && wait"
+}
 keeps_address() { typed 1 "$(removals "$1")" '^$'; }
 
 # network_manager PROGRAM: it removes the floating address of n1, until it has the setting that the manual shows.
