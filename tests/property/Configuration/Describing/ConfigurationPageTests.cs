@@ -102,7 +102,7 @@ public sealed partial class ConfigurationPageTests
             You need the node keys to give a service [several home nodes](checks.md#{Clone}).
             It is an error to use both `nodes=` and the node keys for the same resource.
 
-            `drcm config show` prints the long form: node keys instead of `nodes=`, and rows with their scripts.
+            `drcm config show` prints the long form: rows with scripts, and node keys for an unranked `nodes=`.
 
             """
         );
