@@ -314,13 +314,13 @@ public sealed class JoinStories
     [Fact]
     public async Task Join_NodeIsUnreachableAfterTheFetch_TheHostGivesUpAndLeavesNothing()
     {
-        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        await using var site = await JoinSite.StartAsync(2, Quick);
         await using var link = new LossyLink(site[1], number => number == 1 ? Loss.Nothing : Loss.Request);
 
         await site.RefusedAsync(2, link.Line(await site.InviteAsync()), "are as they were before.");
 
         Assert.Null(await site.StatusAsync(2));
-        Assert.Equal(JoinSite.File, site.Read(1, "cm.cfg"));
+        Assert.Equal(Quick, site.Read(1, "cm.cfg"));
     }
 
     [Timed]
