@@ -26,7 +26,7 @@ internal sealed class DrcmContender(ClusterOfHosts cluster) : Contender(cluster.
 
     /// <param name="text">Null: the address alone.</param>
     /// <param name="site">Shell text that each host runs before the daemons start.</param>
-    /// <param name="begin">What has to happen before the cluster is ready.</param>
+    /// <param name="begin">A setup step that runs once the daemons have started.</param>
     public static async Task<Contender> StartAsync(
         ClusterTiming timing,
         string? text = null,

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases;
 
-/// <summary>When the daemon gives up its real-time priority, and when it gets it back.</summary>
+/// <summary>Tests of the budget that suspends and restores the daemon's real-time priority.</summary>
 public sealed class RealTimeBudgetTests
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
