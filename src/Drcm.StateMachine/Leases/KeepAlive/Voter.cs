@@ -214,7 +214,14 @@ internal class Voter(LeaseView view)
         && peer.Report is { IsDeafToYou: false } report
         && report.Level >= view.State.Level
         && !IsLagging(now, peer)
-        && report.Epoch >= Later(view.EpochOf(peer.Id), view.Promises.Of(peer.Id).EpochFloor);
+        && report.Epoch >= ExpectedEpoch(peer.Id);
+
+    /// <summary>A node that was removed and added again has no epoch until it is up. The stored one is from before its
+    /// removal, so it cannot report that.</summary>
+    private LogIndex ExpectedEpoch(NodeId node) =>
+        view.EpochOf(node) is var epoch && epoch == LogIndex.None
+            ? epoch
+            : Later(epoch, view.Promises.Of(node).EpochFloor);
 
     /// <summary>The node has a new boot, and the lease of the old one may still last, for up to D (O9).</summary>
     private bool IsNewBoot(TimeSpan now, Peer peer, NodeState? node, string bootId) =>
