@@ -209,6 +209,20 @@ public sealed partial class HealthTests
     }
 
     [Fact]
+    public void Of_NodeIsDownBecauseOfARefusal_DoesNotAdviseToStartIt()
+    {
+        var status = Good with
+        {
+            Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down }],
+            Refused = [new("192.0.2.2", "n2", "the auth keys differ", 0)],
+        };
+
+        var finding = Health.Of(status).Findings.Single(f => f.Code == "node-down");
+
+        Assert.EndsWith("were refused: the auth keys differ.", finding.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Of_NoQuorumBecauseOfARefusal_AdvisesNoRecovery()
     {
         var alone = Good with

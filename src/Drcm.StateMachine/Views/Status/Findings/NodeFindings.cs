@@ -75,10 +75,14 @@ internal static class NodeFindings
         };
 
     /// <summary>What decides the remedy for a node that is down.</summary>
-    private static (StandbyKind Standby, string? Trouble, bool Runs) HowToReturn(ClusterStatus status, NodeLine node) =>
+    private static (StandbyKind Standby, string? Trouble, string? Refusal, bool Runs) HowToReturn(
+        ClusterStatus status,
+        NodeLine node
+    ) =>
         (
             node.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? node.Standby : StandbyKind.None,
             node.Trouble,
+            status.Refused.LastOrDefault(refused => refused.Node == node.Name)?.Reason,
             node.Standby != StandbyKind.Shutdown && node.HeardMs < status.Cluster.DeadAfterMs
         );
 
@@ -149,6 +153,7 @@ internal static class NodeFindings
             var remedy =
                 alike.Key.Trouble is { } trouble
                     ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
+                : alike.Key.Refusal is { } refusal ? $"its connections were refused: {refusal}"
                 : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
             yield return Several("node-down", down, $"down{WholeSites(status, down)}", remedy) with
