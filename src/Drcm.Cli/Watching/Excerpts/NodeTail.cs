@@ -14,7 +14,7 @@ internal sealed class NodeTail(LogsRequest first)
 
     public LogsRequest Next { get; private set; } = first;
 
-    /// <returns>What is new in the answer. It is cut if lines may be missing since the previous one.</returns>
+    /// <returns>The lines that no earlier answer had. They are marked as cut if there may be a gap.</returns>
     public NodeLogs Take(NodeLogs answer)
     {
         if (answer.ReadAt is not { } readAt)
