@@ -229,6 +229,8 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     private string Serve(Serve order)
     {
+        if (_origin.WasPromotedByHand(order) && ReachSilence(order) is { Length: > 0 } why)
+            return why;
         if (data.Server.Role != ReplicaRole.Primary)
             return "PostgreSQL is no primary";
         (_pausedUntil, data.HasSignal) = (TimeSpan.Zero, true);

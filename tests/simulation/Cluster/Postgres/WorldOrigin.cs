@@ -21,9 +21,14 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
     {
         if (!data.HasSettings || (!HasRunByHand && (data.WasStandby || order.IsInDoubt)))
             return;
-        if (!Lineage.HasPromoted(order.History, data.Memory.Name, data.Memory.Used, data.Server.End.Timeline, Parent))
+        if (!WasPromotedByLog(order))
             SetAside("has run as a primary without an order");
     }
+
+    public bool WasPromotedByHand(ReplicaOrder order) => HasRunByHand && !WasPromotedByLog(order);
+
+    private bool WasPromotedByLog(ReplicaOrder order) =>
+        Lineage.HasPromoted(order.History, data.Memory.Name, data.Memory.Used, data.Server.End.Timeline, Parent);
 
     public void CheckDetached(ReplicaOrder order)
     {

@@ -51,15 +51,23 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold maint
         if (!HasRunByHand && (Control.IsReplica || order.IsInDoubt))
             return;
         var timeline = TimelineFile.Newest(context.Files);
-        var stored = context.StateFile.Stored;
-        var wasPromotedByLog = ParentsOf(timeline)
-            .Any(parent => Lineage.HasPromoted(order.History, stored.Name, stored.UsedPromotion, timeline, parent));
-        if (!wasPromotedByLog)
+        if (!WasPromotedByLog(order, timeline))
             MarkStray(
                 HasRunByHand
                     ? $"has run as a primary without an order of the cluster{ArchiveWarning(timeline)}"
                     : "was a primary in a history that the cluster does not continue"
             );
+    }
+
+    /// <summary>Whether somebody else has begun the timeline of the running primary.</summary>
+    public bool WasPromotedByHand(ReplicaOrder order) =>
+        HasRunByHand && !order.History.IsEmpty && !WasPromotedByLog(order, TimelineFile.Newest(context.Files));
+
+    private bool WasPromotedByLog(ReplicaOrder order, int timeline)
+    {
+        var stored = context.StateFile.Stored;
+        return ParentsOf(timeline)
+            .Any(parent => Lineage.HasPromoted(order.History, stored.Name, stored.UsedPromotion, timeline, parent));
     }
 
     /// <summary>Marks the copy as stray if no promotion in the log has begun its timeline.</summary>

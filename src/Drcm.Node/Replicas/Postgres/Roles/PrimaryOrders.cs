@@ -118,6 +118,9 @@ internal sealed class PrimaryOrders(
     /// which commits wait for them.</summary>
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
+        // With a list, it would acknowledge commits on a timeline that counts in no takeover (rules 1 and 9).
+        if (postgres.HistoryCheck.WasPromotedByHand(order))
+            _ = await postgres.DetachServerAsync(order, cancellationToken);
         if (!postgres.RunningOrThrow.IsPrimary)
             throw new DatabaseException(orderWork.FailedPromotion ?? "PostgreSQL is no primary");
         (orderWork.TakeoverPause, orderWork.FailedPromotion, orderWork.RecentPromotionFailure.Reason) = (

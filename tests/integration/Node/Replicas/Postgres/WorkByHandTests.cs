@@ -47,6 +47,23 @@ public sealed class WorkByHandTests
         Assert.StartsWith("has run as a primary", Assert.Single(trio[C].SetAside), StringComparison.Ordinal);
     }
 
+    /// <summary>Without a quorum no takeover begins, so the log still names it as the primary.</summary>
+    [Fact]
+    public async Task Serve_LastPrimaryHasStoppedAndIsPromotedByHand_BecomesAStrayReplica()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        await trio[A].Database.Server.StopAsync(Test);
+        await trio.UntilAsync(A, r => r.IsSilent);
+        await trio[A].StopAsync();
+        await trio[A].Database.AskAsync("select pg_promote()");
+
+        trio.Boot(A);
+        var report = await trio.UntilAsync(A, r => r is { IsInForce: true } or { IsStray: true });
+
+        Assert.False(report.IsInForce);
+        await trio.UntilAsync(A, r => r.Role == ReplicaRole.Standby);
+    }
+
     /// <summary>No takeover begins, so its order is still to follow the dead primary.</summary>
     [Fact]
     public async Task Follow_StandbyWasPromotedByHandAndThePrimaryIsDead_ReportsACompleteCopy()
