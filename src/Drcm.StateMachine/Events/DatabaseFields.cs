@@ -80,6 +80,7 @@ internal static class DatabaseFields
             IsHandingOver = f.HasMore(r?.IsHandingOver == true) && f.Flag(r?.IsHandingOver),
             Backups = f.HasValue(r?.Backups is not null) ? f.Part(r?.Backups, Backups) : null,
             RecoveryLeft = f.HasMore(r?.RecoveryLeft > 0) ? f.Long(r?.RecoveryLeft) : 0,
+            WasUnmanaged = f.HasMore(r?.WasUnmanaged == true) && f.Flag(r?.WasUnmanaged),
         };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>

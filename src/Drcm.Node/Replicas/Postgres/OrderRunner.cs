@@ -63,6 +63,9 @@ internal sealed class OrderRunner
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
+        // This comes first, because the leader may begin a takeover with the first report about this order.
+        var foreignServer = new ForeignServer(_context, _postgres.Server, _maintenance);
+        foreignServer.MarkIfUnmanaged(order);
         _delaysCheck = _orderWork.IsFirstConnection = _wasInTakeover && order is Follow;
         _wasInTakeover = order is DetachReplica or DemoteForSwitchover;
         _orderWork.ReportedProgress = new OrderProgress(order.Entry) { Loss = order.Loss };
@@ -86,7 +89,7 @@ internal sealed class OrderRunner
             _postgres.HistoryCheck.IsComparedWithPrimary = false;
         _hasRunAnOrder = true;
         // A server that was started without drcm's settings cannot carry out an order.
-        await new ForeignServer(_context, _postgres.Server, _maintenance).EndAsync(order, cancellationToken);
+        await foreignServer.EndAsync(order, cancellationToken);
         // Without new sessions, no list of synchronous replicas is proven and no switchover is made. The stop leads to
         // a takeover.
         if (

@@ -249,6 +249,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         {
             Used = stored.Name == storedBeforePoll.Name ? storedBeforePoll.UsedPromotion : stored.UsedPromotion,
             IsStray = stored.IsStray,
+            WasUnmanaged = stored.WasUnmanaged,
             Flushed = answer?.Flushed ?? [],
         };
         report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, facts);

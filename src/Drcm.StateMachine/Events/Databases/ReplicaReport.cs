@@ -48,6 +48,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// chooses it (rule 9).</summary>
     public bool IsStray { get; init; }
 
+    /// <summary>Since its promotion, somebody has run this copy as a primary without drcm's settings, so commits have
+    /// waited for no replica (rule 5).</summary>
+    public bool WasUnmanaged { get; init; }
+
     /// <summary>A replica: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
     public StreamState Receipt { get; init; }
 
@@ -157,7 +161,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && (IsLate, IsHandingOver) == (other.IsLate, other.IsHandingOver)
-        && RecoveryLeft == other.RecoveryLeft
+        && (RecoveryLeft, WasUnmanaged) == (other.RecoveryLeft, other.WasUnmanaged)
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())

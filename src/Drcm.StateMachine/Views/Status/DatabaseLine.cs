@@ -164,7 +164,10 @@ public sealed record CopyLine(
         return new CopyLine(
             node.Value,
             report?.Copy,
-            report?.Role,
+            // A node reports a server that drcm has not started as down.
+            report is { WasUnmanaged: true, Role: ReplicaRole.Down }
+                ? null
+                : report?.Role,
             report is not null && seen.State?.List.Copies.Contains(report.Copy) == true,
             report is { End.Timeline: > 0 } ? report.End.ToString() : "",
             seen.BehindOf(node),

@@ -118,6 +118,32 @@ public sealed class AdministeredPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
+    [Full]
+    [Theory]
+    [InlineData("rm $PGDATA/standby.signal; owner pg_ctl start -l $PGDATA.log", false)]
+    [InlineData("owner pg_ctl start -l $PGDATA.log; owner pg_ctl promote", true)]
+    public async Task Maintenance_PrimaryRunsByHand_ItsRowsSurviveTheEnd(string start, bool needsChoice)
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await shop.BeginAsync();
+        await ShopCluster.CommandAsync(shop[1], new MaintenanceOnRequest());
+        await shop.UntilAsync("all nodes are in maintenance", s => s.Cluster.InMaintenance);
+        await ShopCluster.RunAsync(shop[1], $"owner pg_ctl stop; {start}; sql 'create table own as select 7'");
+        await UntilStatusSaysAsync("was made a primary by hand");
+
+        await ShopCluster.CommandAsync(shop[1], new MaintenanceOffRequest());
+        if (needsChoice)
+        {
+            await UntilStatusSaysAsync("with its data: drcm postgres accept-loss shop node1");
+            await ShopCluster.RunAsync(shop[1], "drcm postgres accept-loss shop node1 --yes");
+        }
+
+        Assert.Equal("7", await ShopCluster.RunAsync(await shop.UntilWholeAsync(), "sql 'table own'"));
+
+        Task UntilStatusSaysAsync(string text) =>
+            shop.UntilAsync(text, s => s.Databases[0].WhyNoPrimary?.Contains(text, StringComparison.Ordinal) == true);
+    }
+
     /// <summary>The server starts only with an option of its unit.</summary>
     [Full]
     [Timed]

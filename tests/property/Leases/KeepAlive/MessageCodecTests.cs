@@ -453,6 +453,7 @@ public sealed class MessageCodecTests
             FailsToStart = random.Chance(0.5),
             RefusesReplicas = random.Chance(0.5),
             IsHandingOver = random.Chance(0.5),
+            WasUnmanaged = random.Chance(0.5),
             RecoveryLeft = random.Chance(0.5) ? 1L << 34 : 0,
         };
 

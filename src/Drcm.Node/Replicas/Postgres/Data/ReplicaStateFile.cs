@@ -29,6 +29,9 @@ internal sealed record StoredReplica(string Name, LogIndex UsedPromotion, WalEnd
     /// If drcm replaces them, it keeps them until an operator removes them.</summary>
     public bool HasRunByHand { get; init; }
 
+    /// <inheritdoc cref="ReplicaReport.WasUnmanaged"/>
+    public bool WasUnmanaged { get; init; }
+
     /// <summary>Whether the data belong to the history that counts since that loss of commits was accepted.</summary>
     public bool IsInHistoryAfter(Promotion? loss) =>
         Name == loss?.Copy || (!IsStray && (loss is null || Loss == KeyOf(loss)));
@@ -49,6 +52,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 {
     private const string Promoting = "promoting";
     private const string ByHand = "by-hand";
+    private const string Unmanaged = "unmanaged";
 
     private readonly Lock _lock = new();
     private readonly ReservedFile _file = new(path);
@@ -79,14 +83,21 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <summary>Stores that the replica has used the promotion.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void BeginPromotion(LogIndex promotion) =>
-        Change(state => state with { UsedPromotion = promotion, IsPromoting = true });
+        Change(state => state with { UsedPromotion = promotion, IsPromoting = true, WasUnmanaged = false });
 
     /// <summary>Stores that the server would start as a replica again.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void EndPromotion() => Change(state => state with { IsPromoting = false });
 
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void SetRunByHand(bool hasRun) => Change(state => state with { HasRunByHand = hasRun });
+    public void MarkRunByHand() => Change(state => state with { HasRunByHand = true });
+
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void MarkUnmanaged() => Change(state => state with { HasRunByHand = true, WasUnmanaged = true });
+
+    /// <summary>Stores that no commits of a run by hand are at risk any more: the copy is promoted or follows.</summary>
+    /// <exception cref="IOException">Not stored: the former state counts.</exception>
+    public void ForgetRunByHand() => Change(state => state with { HasRunByHand = false, WasUnmanaged = false });
 
     /// <summary>Stores the end of a WAL record that this copy has on its disk.</summary>
     /// <param name="copy">Name of the copy when the position was read.</param>
@@ -111,7 +122,8 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     /// <summary>Gives the copy a new name, and stores that its data have left the history of the log.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void MarkStray() => Change(_ => NewCopy() with { Loss = StoredReplica.Stray });
+    public void MarkStray() =>
+        Change(state => NewCopy() with { Loss = StoredReplica.Stray, WasUnmanaged = state.WasUnmanaged });
 
     /// <summary>Resets the state for a database that begins again, with whatever data there are.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
@@ -160,7 +172,10 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     private StoredReplica Store(StoredReplica state)
     {
-        var marks = (state.IsPromoting ? $" {Promoting}" : "") + (state.HasRunByHand ? $" {ByHand}" : "");
+        var marks =
+            (state.IsPromoting ? $" {Promoting}" : "")
+            + (state.HasRunByHand ? $" {ByHand}" : "")
+            + (state.WasUnmanaged ? $" {Unmanaged}" : "");
         var walEnd = state.DurableWalEnd;
         var text = string.Create(
             CultureInfo.InvariantCulture,
@@ -185,6 +200,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
             {
                 IsPromoting = marks.Contains(Promoting),
                 HasRunByHand = marks.Contains(ByHand),
+                WasUnmanaged = marks.Contains(Unmanaged),
             }
             : throw new IOException($"{path} is damaged; remove it, and the node gets a new copy of the data");
 }

@@ -50,7 +50,7 @@ internal sealed class FollowOrders(
             );
         }
         context.StateFile.JoinHistoryAfter(order.Loss);
-        context.StateFile.SetRunByHand(false);
+        context.StateFile.ForgetRunByHand();
         // Data that were just rewound or copied have the history of the primary.
         postgres.HistoryCheck.IsComparedWithPrimary |= orderWork.ReportedProgress.IsRejoining;
         // A takeover may have started the server without sessions. Only a restart allows them again.

@@ -102,7 +102,7 @@ internal sealed class OwnServer(
         if (HistoryCheck.HasRunByHand)
         {
             maintenance.ThrowIfOn();
-            context.StateFile.SetRunByHand(true);
+            context.StateFile.MarkRunByHand();
         }
         // A promotion may have succeeded although drcm has received no answer to it.
         var mayBePrimary =

@@ -71,7 +71,7 @@ internal sealed class PrimaryOrders(
             // A primary that has not replayed all WAL that it reported may lack acknowledged commits.
             if (order.History is [.., var last] && postgres.HistoryCheck.MarkStrayIfPromotedEarly(last.From))
                 await postgres.StopAtOnceAsync();
-            context.StateFile.SetRunByHand(false);
+            context.StateFile.ForgetRunByHand();
         }
         catch (DatabaseException e)
         {

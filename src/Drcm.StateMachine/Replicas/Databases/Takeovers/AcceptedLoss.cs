@@ -31,8 +31,11 @@ internal static class AcceptedLoss
             new ReasonedEvent(
                 new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
                 database.IsInDoubt
-                    ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged "
-                        + $"alone: {node} continues with its copy"
+                        ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged "
+                            + $"alone: {node} continues with its copy"
+                    : node == database.Last.Node
+                        ? $"an operator chose the data of {database.FullName} that {node} has now, "
+                            + "and gave up any rows that they lack"
                     : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
                         + $"{node} continues with its copy, which {DescribeLoss(database, view, node)}"
             ),
@@ -101,17 +104,18 @@ internal static class AcceptedLoss
     public static string Choice(DatabaseState database, DatabaseView view) =>
         Advice(database, view, best => $"to continue with the newest known WAL, on {best}");
 
-    private static string Advice(DatabaseState database, DatabaseView view, Func<NodeId, string> introduction)
+    /// <summary>As <see cref="Remedy"/>, with the caller's words before the command for the best replica.</summary>
+    public static string Advice(DatabaseState database, DatabaseView view, Func<NodeId, string> introduction)
     {
         if (ReplicaWithLeastLoss(view) is not { } best || WhyNeedless(database, view, []) is not null)
             return "";
-        // A stray replica's position says nothing, because it is on a timeline of its own.
-        var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
+        // A stray replica is on a timeline of its own, so its position does not show whether it has more than the best.
+        var stray = view.Copies.Where(c => c.Report.IsStray && WhyUnfit(view, c.Node) is null).MaxBy(c => c.Report.End);
         var strayAdvice = stray is null
             ? ""
             : $"; {stray.Node} has left the history, and may have them, so look there first; "
                 + $"to continue with its data: {Command(stray.Node)}";
-        return $"{strayAdvice}; {introduction(best.Node)}: {Command(best.Node)}";
+        return best.Report.IsStray ? strayAdvice : $"{strayAdvice}; {introduction(best.Node)}: {Command(best.Node)}";
 
         string Command(NodeId on) => database.Id.Kind.Command($"accept-loss {ShellWords.Quoted(database.Name)} {on}");
     }

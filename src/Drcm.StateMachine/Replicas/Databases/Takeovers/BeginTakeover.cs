@@ -47,6 +47,8 @@ internal static class BeginTakeover
         // The server has stopped only if it has used its promotion, and is no primary any more.
         if (report.Used != last.At || report.Role is not (ReplicaRole.Down or ReplicaRole.Standby))
             return null;
+        if (UnmanagedPrimary.Finding(database, view) is { } finding)
+            return finding;
         return database.Move is { } move
             ? $"{last.Node} has stopped {database.FullName}, so that {move.Node} takes over"
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";

@@ -33,8 +33,13 @@ internal static class WhyNoPrimary
                 ? $"{database.Server} on {lastPrimary}, the primary of {name}, hangs, and no replica can take over"
                 : null;
         }
+        var unmanaged = UnmanagedPrimary.Finding(database, view);
         if (view.IsMaintained && !database.AwaitsPrimary)
-            return $"{name} has no primary and is in maintenance: {why}";
+        {
+            return unmanaged is null
+                ? $"{name} has no primary and is in maintenance: {why}"
+                : $"{unmanaged}; when the maintenance ends, drcm stops that server, and you may have to choose a copy";
+        }
         if (database.IsJustRestored && !UpNodesHaveAllCommits(database, view))
         {
             return database.Restores.IsEmpty
@@ -49,6 +54,12 @@ internal static class WhyNoPrimary
                 return serving;
             if (SetBack.Finding(database, view) is { } finding)
                 return ExplainLostWal(database, view, finding);
+            if (unmanaged is not null)
+            {
+                return $"{name} waits for {(view.Up.Contains(lastPrimary) ? "your choice" : lastPrimary.Value)}: "
+                    + unmanaged
+                    + AcceptedLoss.Advice(database, view, best => $"to continue without them, on {best}");
+            }
         }
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : RestoreAdvice(database, view);
         if (database.IsInDoubt && !UpNodesHaveAllCommits(database, view))
