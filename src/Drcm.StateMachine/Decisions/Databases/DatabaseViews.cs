@@ -63,7 +63,7 @@ public static class DatabaseViews
             HasWatched = view.HasWatched,
             TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),
         };
-        return database is null ? seen : SetBack.Marked(database, UnmanagedPrimary.Marked(database, seen));
+        return database is null ? seen : SetBack.Marked(database, seen);
     }
 
     private static ReportedReplica? CopyOf(LeaderView view, NodeState node, string name) =>

@@ -198,6 +198,8 @@ internal static class ReplicatedDatabases
             && first.Entry >= database.Promotions[0].At
         )
             BeginDatabaseCommand.Withdraw(plan, database);
+        else if (UnmanagedPrimary.Next(database, view) is { } unmanaged)
+            plan.Emit(unmanaged.Event, unmanaged.Reason);
         else if (StopDatabase.Holds(plan, database, view, slot))
             return;
         else if (DatabaseDecider.Next(database, view) is { } next)

@@ -50,6 +50,7 @@ public static class PredictedReplica
                 : StreamState.Waiting,
             IsInForce = order is Serve,
             IsHandingOver = false,
+            WasUnmanaged = report.WasUnmanaged && order is not (Serve or Follow),
             IsArchiveBehind = report.IsArchiveBehind && order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Members] : [],
         };

@@ -134,7 +134,12 @@ public sealed class AdministeredPostgresStories
         await ShopCluster.CommandAsync(shop[1], new MaintenanceOffRequest());
         if (needsChoice)
         {
-            await UntilStatusSaysAsync("with its data: drcm postgres accept-loss shop node1");
+            const string advice = "with its data: drcm postgres accept-loss shop node1";
+            await UntilStatusSaysAsync(advice);
+            // The leader forgets the reports of a daemon that restarts.
+            await shop[1].KillAsync(Test);
+            await shop[1].StartAsync(Test);
+            await UntilStatusSaysAsync(advice);
             await ShopCluster.RunAsync(shop[1], "drcm postgres accept-loss shop node1 --yes");
         }
 

@@ -147,8 +147,4 @@ public sealed record ReportedReplica(NodeId Node, ReplicaReport Report)
     /// <summary>This is the last primary, and it has lost flushed WAL. It is not promoted, and its WAL position proves
     /// nothing about acknowledged commits (rule 11).</summary>
     public bool IsSetBack { get; init; }
-
-    /// <summary>The last primary has run without waiting for this replica, whose WAL position therefore proves nothing
-    /// about acknowledged commits (rule 5).</summary>
-    public bool WasBypassed { get; init; }
 }

@@ -24,7 +24,7 @@ internal static class Succession
                 .Add(database.Last.Copy)
                 .IsSubsetOf(replicas.Select(c => c.Report.Copy));
         }
-        ReportedReplica[] intact = [.. replicas.Where(c => !c.IsSetBack && !c.WasBypassed)];
+        ReportedReplica[] intact = [.. replicas.Where(c => !c.IsSetBack)];
         var early = database.EarlySuccessors;
         return intact.Any(c => c.Node == database.Last.Node && c.Report.Copy == database.Last.Copy)
             || AreEnoughOf(database.Successors, intact)

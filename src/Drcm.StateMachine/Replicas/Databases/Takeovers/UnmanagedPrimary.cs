@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
@@ -7,23 +8,23 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// operator's choice.</summary>
 internal static class UnmanagedPrimary
 {
-    /// <summary>The view in which all other replicas are marked as <see cref="ReportedReplica.WasBypassed"/>, if the
-    /// last primary has run in that way.</summary>
-    public static DatabaseView Marked(DatabaseState database, DatabaseView view) =>
-        HasRun(database, view)
-            ? view with
-            {
-                Copies = [.. view.Copies.Select(c => c with { WasBypassed = c.Node != database.Last.Node })],
-            }
-            : view;
+    /// <summary>Records in the log that commits have waited for no replica, which leaves no successor (rule 2). The
+    /// next promotion brings a new list.</summary>
+    /// <returns>Null: there is nothing to record.</returns>
+    public static ReasonedEvent? Next(DatabaseState database, DatabaseView view) =>
+        database is { AwaitsPrimary: false, List.IsNobody: false }
+        && !DatabaseDecider.RisksSplitBrain(database, view)
+        && Finding(database, view) is { } finding
+            ? new ReasonedEvent(new DatabaseListChanged(database.Name, database.ListAt, SyncList.Nobody), finding)
+            : null;
 
-    /// <summary>A clause that describes it; null: the last primary has not run in that way.</summary>
+    /// <summary>A clause that describes it; null: the last primary has not run in that way since its
+    /// promotion.</summary>
     public static string? Finding(DatabaseState database, DatabaseView view) =>
-        HasRun(database, view)
+        view.Of(database.Last.Node) is { WasUnmanaged: true, Role: not ReplicaRole.Primary } report
+        // A copy that becomes stray gets a new name, and forgets its promotion.
+        && (report.Used == database.Last.At || report.Copy != database.Last.Copy)
             ? $"{database.Server} on {database.Last.Node} was made a primary by hand, "
                 + $"so the replicas of {database.FullName} may lack acknowledged rows"
             : null;
-
-    private static bool HasRun(DatabaseState database, DatabaseView view) =>
-        !database.IsLossAccepted && view.Of(database.Last.Node) is { WasUnmanaged: true };
 }

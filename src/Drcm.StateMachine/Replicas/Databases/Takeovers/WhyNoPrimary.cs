@@ -54,10 +54,11 @@ internal static class WhyNoPrimary
                 return serving;
             if (SetBack.Finding(database, view) is { } finding)
                 return ExplainLostWal(database, view, finding);
-            if (unmanaged is not null)
+            var isOnlyChoiceLeft = view.IsRestUp && view.Up.All(node => view.Of(node) is { IsStray: true });
+            if (unmanaged is not null || (isOnlyChoiceLeft && view.Up.Contains(lastPrimary)))
             {
                 return $"{name} waits for {(view.Up.Contains(lastPrimary) ? "your choice" : lastPrimary.Value)}: "
-                    + unmanaged
+                    + (unmanaged ?? "no copy is proven to have all acknowledged rows")
                     + AcceptedLoss.Advice(database, view, best => $"to continue without them, on {best}");
             }
         }
