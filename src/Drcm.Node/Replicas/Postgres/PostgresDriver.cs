@@ -390,10 +390,10 @@ internal sealed class PostgresDriver : IReplicaDriver
     }
 
     /// <summary>Whether a completed order has to be repeated: a replica has ended by itself, somebody has promoted it,
-    /// or somebody has started a stopped server.</summary>
+    /// or somebody has started a stopped server. In maintenance, that matters only for an unmanaged primary.</summary>
     private bool IsUndone(ReplicaOrder order) =>
         order is StayStopped
-            ? !_maintenance.IsOn && _server.Running is not null
+            ? _server.Running is { } started && (!_maintenance.IsOn || (started.IsPrimary && !started.IsOwn(Files)))
             : order is Follow or DetachReplica
                 && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
 

@@ -149,6 +149,36 @@ public sealed class AdministeredPostgresStories
             shop.UntilAsync(text, s => s.Databases[0].WhyNoPrimary?.Contains(text, StringComparison.Ordinal) == true);
     }
 
+    [Full]
+    [Fact]
+    public async Task Maintenance_StoppedDatabaseRunsByHand_ItsRowsSurviveTheStart()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
+        await shop.BeginAsync();
+        await ShopCluster.RunAsync(shop[1], "drcm resource stop postgres:shop --wait; drcm maintenance on");
+        await shop.UntilAsync("all nodes are in maintenance", s => s.Cluster.InMaintenance);
+
+        await ShopCluster.RunAsync(
+            shop[1],
+            "rm $PGDATA/standby.signal; owner pg_ctl start -l $PGDATA.log; sql 'create table own as select 7'"
+        );
+
+        await shop.Hosts.UntilAsync(
+            "the status names the server",
+            async _ =>
+                (await ShopCluster.RunAsync(shop[2], "drcm status || :")).Contains(
+                    "without drcm's",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
+        await ShopCluster.RunAsync(
+            shop[1],
+            "owner pg_ctl stop; drcm maintenance off; drcm resource start postgres:shop"
+        );
+        Assert.Equal("7", await ShopCluster.RunAsync(await shop.UntilWholeAsync(), "sql 'table own'"));
+    }
+
     /// <summary>The server starts only with an option of its unit.</summary>
     [Full]
     [Timed]

@@ -79,7 +79,7 @@ public sealed record DatabaseView
 
     /// <summary>The replication lag of a node in bytes, as of the last reports; null: it is unknown.</summary>
     public long? Behind(DatabaseState database, NodeId node) =>
-        Of(database.Last.Node) is { } last
+        Of(database.Last.Node) is { WasUnmanaged: false } last
         && last.Copy == database.Last.Copy
         && Of(node) is { } replica
         && replica.End.Timeline == last.End.Timeline
