@@ -39,25 +39,13 @@ internal sealed class StatementCheck(ClusterOfHosts cluster, AddressAsker client
             .Zip(answered.Skip(1), (one, next) => next - one)
             .Where(gap => gap > Interval)
             .Sum(gap => gap.TotalSeconds);
-        var report = await daemon.Host.RunAsync(
-            [
-                "env",
-                $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
-                .. TestPrograms.CliWords,
-                "audit",
-                "--outages",
-                "--json",
-                "--since=1h",
-                $"--resource={resource}",
-            ],
+        // The history is written a moment after the log. Without a quorum, a whole outage enters the log at its end.
+        var applied = (await cluster.StatusAsync(daemon, cancellationToken)).Cluster.Applied;
+        await Wait.UntilAsync(
+            async () => (long)(await AuditAsync(daemon, "--owners", cancellationToken))["applied"]! >= applied,
             cancellationToken
         );
-        if (report.ExitCode != 0)
-        {
-            _untruths.Enqueue($"drcm audit fails on {daemon.Name}: {report.Output}");
-            return;
-        }
-        var outages = JsonNode.Parse(report.Output)!["outages"]!
+        var outages = (await AuditAsync(daemon, "--outages", cancellationToken))["outages"]!
             .AsArray()
             .Where(outage => !((DateTimeOffset?)outage!["until"] < from))
             .ToArray();
@@ -66,6 +54,26 @@ internal sealed class StatementCheck(ClusterOfHosts cluster, AddressAsker client
         _outages += outages.Length;
         if (said - down > Tolerance.TotalSeconds || (isExact && down - said > Tolerance.TotalSeconds))
             _untruths.Enqueue($"{daemon.Name} has outages of {said:0.0} s for {resource}, and its client {down:0.0} s");
+    }
+
+    private async Task<JsonNode> AuditAsync(HostDaemon daemon, string option, CancellationToken cancellationToken)
+    {
+        var report = await daemon.Host.RunAsync(
+            [
+                "env",
+                $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
+                .. TestPrograms.CliWords,
+                "audit",
+                option,
+                "--json",
+                "--since=1h",
+                $"--resource={resource}",
+            ],
+            cancellationToken
+        );
+        return report.ExitCode == 0
+            ? JsonNode.Parse(report.Output)!
+            : throw new InvalidOperationException($"drcm audit fails on {daemon.Name}: {report.Output}");
     }
 
     private async Task WatchAsync(HostDaemon daemon, CancellationToken cancellationToken)
