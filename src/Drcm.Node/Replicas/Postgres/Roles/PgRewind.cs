@@ -1,6 +1,7 @@
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -47,18 +48,22 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
             var why => throw new DatabaseException(why),
         };
 
-    /// <summary>Whether there is a place for each tablespace that was created while the replica was away, and
-    /// <c>pg_rewind</c> will get its session. If not, the caller takes a base backup, which needs no ordinary
-    /// session.</summary>
+    /// <summary>Whether <c>pg_rewind</c> will get its session, the primary has all WAL since the fork, and there is a
+    /// place for each tablespace that was created while the replica was away. If not, the caller takes a base backup,
+    /// which needs no ordinary session.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<bool> IsPossibleAsync(
         DatabaseFiles files,
         PrimaryAddress primary,
+        WalEnd fork,
         CancellationToken cancellationToken
     )
     {
         await using var session = await WalSenderSession.OpenOrFallBackAsync(primary, files, cancellationToken);
         if (session is WalSenderSession && await session.OneAsync(StuckCommitQuery, cancellationToken) is not null)
+            return false;
+        // pg_rewind would succeed, and PostgreSQL would replay this copy's diverged segment instead of the missing one.
+        if (!await PrimaryWal.IsCompleteFromAsync(session, fork.Position, cancellationToken))
             return false;
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
     }

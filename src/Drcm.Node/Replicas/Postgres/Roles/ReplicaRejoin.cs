@@ -60,7 +60,7 @@ internal sealed class ReplicaRejoin(
         if (
             history.LastOrDefault(p => p.From.Timeline == end.Timeline) is not { From: var fork }
             || !PgRewind.IsChosen(context.Files)
-            || !await PgRewind.IsPossibleAsync(context.Files, primary, cancellationToken)
+            || !await PgRewind.IsPossibleAsync(context.Files, primary, fork, cancellationToken)
         )
             return false;
         maintenance.ThrowIfOn();

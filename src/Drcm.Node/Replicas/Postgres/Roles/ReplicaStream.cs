@@ -29,16 +29,6 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')
         """;
 
-    /// <summary>Finds a segment between the position and the end of the WAL that the primary has on no timeline. The
-    /// oldest segment proves nothing, because it may still wait for the archive.</summary>
-    private const string MissingSegmentQuery = """
-        with segment as (select pg_size_bytes(current_setting('wal_segment_size')) as size)
-        select generate_series(div($1::pg_lsn - '0/0', size), div(pg_current_wal_lsn() - '0/1', size)) from segment
-        except
-        select div((substr(f, 9, 8) || '/0')::pg_lsn - '0/0', size) + ('x' || right(f, 8))::bit(32)::bigint
-        from segment, pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{24}$' limit 1
-        """;
-
     /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a
     /// replica archives on purpose.</summary>
     private const string ArchiveSettingQuery = """
@@ -227,7 +217,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
                 return false;
             if (SlotName.Length > 0)
                 await ReplicaSlots.PrepareAsync(session, SlotName, cancellationToken);
-            if (await session.OneAsync(MissingSegmentQuery, cancellationToken, WalText.Of(position)) is not null)
+            if (!await PrimaryWal.IsCompleteFromAsync(session, position, cancellationToken))
                 return true;
             reportWaitReason(
                 $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; "

@@ -95,6 +95,25 @@ public sealed class ReturnTests
         await old.UntilAsync(Rows, "1 3 4");
     }
 
+    /// <summary>A rewound copy would replay its own segment to the end, and reject the primary's next one.</summary>
+    [Fact]
+    public async Task Follow_PrimaryLacksOnlyTheSegmentOfTheFork_ReturnsWithANewCopyAndKeepsTheOldOne()
+    {
+        await using var old = await TestDatabase.MakePrimaryAsync();
+        await using var next = await old.MakeStandbyAsync();
+        await old.AskAsync("checkpoint");
+        var end = await ForkAsync(old, next, endsSegment: true);
+        var ofFork = await next.AskAsync("select right(pg_walfile_name(pg_switch_wal()), 16)");
+        await next.AskAsync("checkpoint");
+        foreach (var segment in Directory.GetFiles(next.Files.Wal, $"*{ofFork}"))
+            File.Delete(segment);
+
+        Assert.Equal(1, await FollowAsync(old, next, MemoryOf(old), end));
+
+        await old.UntilAsync(Rows, "1 3");
+        Assert.Equal(Assert.Single(old.Siblings(KeptData.Replaced)), Assert.Single(old.Kept()).Path);
+    }
+
     /// <summary>A rewind would give the later tablespace the folder that it has on the primary.</summary>
     [Theory]
     [InlineData(false)]
@@ -256,8 +275,9 @@ public sealed class ReturnTests
     }
 
     /// <summary>Row 1 is on both, row 2 only on the old primary, row 3 only on the new one.</summary>
+    /// <param name="endsSegment">The old primary switches to the next WAL segment after its row.</param>
     /// <returns>Where the history of the new one begins.</returns>
-    private static async Task<WalEnd> ForkAsync(TestDatabase old, TestDatabase next)
+    private static async Task<WalEnd> ForkAsync(TestDatabase old, TestDatabase next, bool endsSegment = false)
     {
         await old.AskAsync("insert into t values (1)");
         await next.UntilAsync(Rows, "1");
@@ -266,6 +286,8 @@ public sealed class ReturnTests
         await using (var session = await next.OpenAsync())
             end = await new ReplicaDetach(next.Files).ReachAsync(next.Server.Running!, session, None);
         await old.AskAsync("insert into t values (2)");
+        if (endsSegment)
+            await old.AskAsync("select pg_switch_wal()");
         old.Kill();
         await next.PromoteAsync();
         await next.AskAsync("insert into t values (3)");
