@@ -4,13 +4,16 @@ internal sealed partial class EntryStore
 {
     /// <summary>Appends an entry after the last one. It can be read at once, and is flushed later.</summary>
     /// <returns>Index of the new entry.</returns>
-    /// <exception cref="StoreUnavailableException">The disk refuses writes.</exception>
+    /// <exception cref="StoreUnavailableException">The disk refuses writes, or has refused an entry of this
+    /// term.</exception>
     public long Append(long term, EntryKind kind, int? commandId, ReadOnlyMemory<byte> payload)
     {
         long index;
         lock (_sync)
         {
             ThrowIfUnusable();
+            if (HasDroppedEntriesSince(term))
+                throw new StoreUnavailableException($"the disk has refused an entry of term {term}");
             index = _lastIndex + 1;
             Add(new(index, term, kind, commandId, payload));
         }

@@ -7,11 +7,17 @@ internal sealed partial class EntryStore
     private string? _trouble;
     private LogDamagedException? _broken;
     private TimeSpan _retry;
+    private long _droppedTerm = -1;
     private readonly ChangeSignal _healed = new();
 
     /// <summary>Why the disk refuses writes now; null if it accepts them. The store continues by itself when it can
     /// write again.</summary>
     public string? Trouble => Volatile.Read(ref _trouble);
+
+    /// <summary>Whether this member must no longer lead in a term, because it has dropped entries. A leader sends
+    /// entries before its own flush, so others may have them. They could not tell them from new entries with the same
+    /// index and term (Raft, figure 3, Leader Append-Only).</summary>
+    public bool HasDroppedEntriesSince(long term) => term <= Volatile.Read(ref _droppedTerm);
 
     /// <summary>Set once, when a flush has failed: the process must end.</summary>
     public LogDamagedException? Broken => Volatile.Read(ref _broken);
@@ -65,6 +71,8 @@ internal sealed partial class EntryStore
             Volatile.Write(ref _trouble, message);
             _retry = _options.RetryFirst;
             _writing.Clear();
+            if (_lastIndex > _flushedIndex)
+                Volatile.Write(ref _droppedTerm, Math.Max(_droppedTerm, TermAt(_lastIndex)));
             Forget(_flushedIndex + 1);
             _waiters.Fail(exception);
         }

@@ -66,6 +66,48 @@ public sealed class FullDiskTests
         Assert.Equal("kept", (await cluster[first].ReadUpToAsync(index, limit.Token))[^1].Text());
     }
 
+    /// <summary>The others have the entry that the leader drops. Its disk works again at once, and the next append
+    /// follows immediately.</summary>
+    [Theory]
+    [InlineData("a")]
+    [InlineData("a", "b", "c")]
+    public async Task Append_LeadersDiskRefusesOneWrite_ItsTermEndsAndAllHaveTheSameEntries(params string[] names)
+    {
+        using var limit = new Limit();
+        await using var cluster = new DotNextLogCluster(names) { Files = n => _files[n] };
+        await Task.WhenAll(names.Select(n => cluster.RestartAsync(n, limit.Token)));
+        var first = await cluster.LeaderAsync(limit.Token);
+        var leader = cluster.Log(first);
+        var (term, before) = leader.Tip;
+        var second = new TaskCompletionSource<Task<AppendOutcome>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        leader.HealthChanged = () =>
+        {
+            if (leader.Trouble is null)
+                second.SetResult(AppendAsync("second"));
+        };
+        _files[first].Refuses = what =>
+        {
+            if (!what.EndsWith(".log", StringComparison.Ordinal))
+                return null;
+            _files[first].Refuses = null;
+            SpinWait.SpinUntil(() => names.All(n => cluster.Log(n).LastIndex > before), Limit.TestMax);
+            return NoSpace();
+        };
+
+        await AppendAsync("dropped");
+
+        Assert.Equal(AppendStatus.Rejected, (await await second.Task.WaitAsync(limit.Token)).Status);
+        var next = cluster[await cluster.LeaderAsync(limit.Token)];
+        Assert.True(next.Leadership.Term > term);
+        var last = await next.AppendNextAsync(LogVersion.Any, "last", limit.Token);
+        string[] expected = names.Length == 1 ? ["last"] : ["dropped", "last"];
+        foreach (var name in names)
+            Assert.Equal(expected, (await cluster[name].ReadUpToAsync(last, limit.Token)).Select(e => e.Text()));
+
+        Task<AppendOutcome> AppendAsync(string text) =>
+            leader.AppendAsync(LogVersion.Any, LogClusterExtensions.Bytes(text), limit.Token).AsTask();
+    }
+
     private async Task<DotNextLogCluster> StartAsync(CancellationToken cancellationToken)
     {
         var cluster = new DotNextLogCluster([.. _files.Keys]) { Files = n => _files[n] };

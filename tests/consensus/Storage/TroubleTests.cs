@@ -26,7 +26,9 @@ public sealed class TroubleTests : IDisposable
 
         _directory.Files.WriteFails = null;
         await recovered.Task.WaitAsync(limit.Token);
-        await StoreDirectory.FillAsync(store, 30);
+        // Other members may have the dropped entry 21 of term 1.
+        Assert.Throws<StoreUnavailableException>(() => store.Append(1, EntryKind.Ordinary, null, new byte[1]));
+        await StoreDirectory.FillAsync(store, 30, term: 2);
         StoreDirectory.AssertWhole(store, 50);
         using var copy = _directory.Copy();
         using var again = copy.Open();

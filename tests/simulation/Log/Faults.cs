@@ -18,7 +18,7 @@ internal sealed class Faults(
         }
 
         var (a, b) = (Any(), Any());
-        switch (random.Next(14))
+        switch (random.Next(15))
         {
             case 0 or 1:
                 history.Note($"{a.Name} does not reach {b.Name} any more");
@@ -57,6 +57,14 @@ internal sealed class Faults(
                 break;
             case 12:
                 await a.CompactAsync(cancellationToken);
+                break;
+            case 13:
+                foreach (var member in members.Where(m => m.Log?.Leadership.IsSelf == true))
+                {
+                    history.Note($"{member.Name}'s disk refuses one write");
+                    member.Disk.RefusesOnce = true;
+                }
+
                 break;
             default:
                 history.Note(a.Disk.IsFull ? $"{a.Name}'s disk has room again" : $"{a.Name}'s disk is full");

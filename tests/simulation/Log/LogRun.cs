@@ -91,7 +91,7 @@ internal sealed class LogRun(
         network.Heal();
         foreach (var member in _members)
         {
-            member.Disk.IsFull = false;
+            member.Disk.IsFull = member.Disk.RefusesOnce = false;
             if (member.Log is null)
             {
                 await member.StartAsync();

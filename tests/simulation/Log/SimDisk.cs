@@ -30,6 +30,9 @@ internal sealed class SimDisk(Random random)
     /// <summary>Writes are refused: no space.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>Only the next write of entries is refused.</summary>
+    public bool RefusesOnce { get; set; }
+
     /// <summary>Broken variant: flushes report success and do nothing.</summary>
     public bool FlushesLie { get; set; }
 
@@ -85,6 +88,7 @@ internal sealed class SimDisk(Random random)
     {
         lock (_sync)
         {
+            RefusesOnce = false;
             return new SimFiles(this, _life);
         }
     }
@@ -307,6 +311,14 @@ internal sealed class SimDisk(Random random)
                 if (disk.IsFull)
                 {
                     throw new IOException("No space left on device");
+                }
+
+                if (disk.RefusesOnce && path.EndsWith(".log", StringComparison.Ordinal))
+                {
+                    disk.RefusesOnce = false;
+                    // A slow error: the leader sends the entries meanwhile.
+                    Thread.Sleep(2);
+                    throw new IOException("Input/output error");
                 }
 
                 data.Write(buffer, offset);

@@ -85,6 +85,8 @@ public sealed partial class DotNextLog
         if (leader is { IsRemote: false })
         {
             _ = _engine!.HurryAsync(_stop.Token);
+            if (MustStepDown)
+                _standingChanged.Raise();
         }
 
         PublishLeadership();
@@ -120,7 +122,12 @@ public sealed partial class DotNextLog
     /// counts only together with the leadership token.</summary>
     private Leadership Observe()
     {
-        if (_committed.Fault is null && Trouble is null && _own is { Token.IsCancellationRequested: false } own)
+        if (
+            _committed.Fault is null
+            && Trouble is null
+            && _own is { Token.IsCancellationRequested: false } own
+            && !_store!.HasDroppedEntriesSince(own.Term)
+        )
         {
             return new(own.Term, _options.Self, true);
         }

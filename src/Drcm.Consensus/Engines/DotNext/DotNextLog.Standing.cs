@@ -12,7 +12,11 @@ public sealed partial class DotNextLog
     private volatile bool _isResigning;
     private volatile bool _standsLast;
 
-    private bool StandsBy => Trouble is not null || _isResigning;
+    private bool StandsBy => Trouble is not null || _isResigning || MustStepDown;
+
+    /// <summary>The disk may work again before this leader has stepped down.</summary>
+    private bool MustStepDown =>
+        _store!.HasDroppedEntriesSince(CurrentTerm) && !_engine!.LeadershipToken.IsCancellationRequested;
 
     public void StandLast(bool isLast) => _standsLast = isLast;
 
@@ -111,18 +115,18 @@ public sealed partial class DotNextLog
                 await engine.GiveUpLeaderAsync(!StandsBy, _stop.Token);
             else if (_warming.IsCompleted && !Leadership.IsSelf)
                 _warming = WarmAsync(engine);
-            var isAsWanted =
-                engine.Standby == StandsBy
-                || !engine.IsMember
-                || await (
+            if (!IsAsWanted())
+                await (
                     StandsBy ? engine.EnableStandbyModeAsync(_stop.Token) : engine.RevertToNormalModeAsync(_stop.Token)
                 );
             await Task.WhenAny(
                 changed,
-                isAsWanted
+                IsAsWanted()
                     ? CommonPause.EndAsync(PollInterval, _stop.Token)
                     : Task.Delay(_options.Times.Heartbeat, _stop.Token)
             );
         }
+
+        bool IsAsWanted() => engine.Standby == StandsBy || !engine.IsMember;
     }
 }

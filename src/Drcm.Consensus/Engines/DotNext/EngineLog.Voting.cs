@@ -48,7 +48,7 @@ internal sealed partial class EngineLog
         await _appending.WaitAsync(token);
         try
         {
-            if (entry.Term != _store.Term)
+            if (entry.Term != _store.Term || _store.HasDroppedEntriesSince(entry.Term))
             {
                 throw new NotLeaderException();
             }
