@@ -17,11 +17,7 @@ internal sealed partial class WorldHost
     /// <summary>The host reports that it should not run the resource: clients could not reach it lately, or a former
     /// copy still runs.</summary>
     public bool IsHinderedFrom(ResourceId resource) =>
-        (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled))
-        || (
-            !Log.State.Slots.Values.Any(s => s.Id.Resource == resource && s.Owner == Id)
-            && (Machine.IsReleasing(resource) || Machine.Present.Values.Any(r => r.Id == resource))
-        );
+        (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled)) || Machine.HasLeftover(resource);
 
     private ImmutableArray<SeenLink> Links =>
         [

@@ -11,6 +11,7 @@ internal sealed class WorldMachine(World world, WorldHost host)
     private readonly List<WorldScript> _scripts = [];
     private readonly List<Affliction> _troubles = [];
     private readonly SortedSet<ResourceId> _vanished = [];
+    private readonly Dictionary<ResourceId, TimeSpan> _leftoverStoppedAt = [];
 
     /// <summary>What runs on this host, by its identity (<see cref="ThingOf"/>), with the row that started it. The
     /// nickname may belong to another resource now.</summary>
@@ -43,6 +44,15 @@ internal sealed class WorldMachine(World world, WorldHost host)
 
     public bool IsReleasing(ResourceId resource) =>
         _scripts.Exists(s => s.Request.Resource.Id == resource && s.Request.Kind == ActionKind.Stop);
+
+    /// <summary>A copy that the host does not own runs, or the leader may not have heard of its stop yet.</summary>
+    public bool HasLeftover(ResourceId resource) =>
+        !Owns(resource)
+        && (
+            IsReleasing(resource)
+            || _present.Values.Any(r => r.Id == resource)
+            || (_leftoverStoppedAt.TryGetValue(resource, out var at) && world.Now - at < world.InForce.Timing.DeadAfter)
+        );
 
     public void Trouble(ResourceId resource, ActionKind kind, TimeSpan duration) =>
         _troubles.Add(new Affliction(resource, kind, world.Now + duration, Works: world.Percent() < 30));
@@ -259,6 +269,8 @@ internal sealed class WorldMachine(World world, WorldHost host)
     private void End(WorldScript script)
     {
         TakeEffect(script);
+        if (script.Request.Kind == ActionKind.Stop && !Owns(script.Request.Resource.Id))
+            _leftoverStoppedAt[script.Request.Resource.Id] = world.Now;
         if (script.Life != host.Life)
             return;
         var isHere = _present.ContainsKey(ThingOf(script.Request.Resource));
@@ -274,6 +286,9 @@ internal sealed class WorldMachine(World world, WorldHost host)
             new ActionResult(script.Request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as told")
         );
     }
+
+    private bool Owns(ResourceId resource) =>
+        host.Log.State.Slots.Values.Any(s => s.Id.Resource == resource && s.Owner == host.Id);
 
     /// <summary>Such a resource runs twice if it is started twice.</summary>
     private static bool IsProgram(ResourceDefinition row) => row is ServiceDefinition or ApplicationDefinition;
