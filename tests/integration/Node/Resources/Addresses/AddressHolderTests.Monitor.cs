@@ -49,7 +49,7 @@ public sealed partial class AddressHolderTests
             ],
             Test
         );
-        monitor.CatchUp();
+        host.Within(monitor.CatchUp);
         Assert.True(IsHere(host, address));
         Assert.Equal(("eth0", address), (Assert.Single(removed).Interface, removed.Take(Test).Address.ToString()));
     }
@@ -67,7 +67,7 @@ public sealed partial class AddressHolderTests
             Test
         );
         while (!removed.TryTake(out _, TimeSpan.FromMilliseconds(50)));
-        monitor.CatchUp();
+        host.Within(monitor.CatchUp);
         while (removed.TryTake(out _)) { }
     }
 
