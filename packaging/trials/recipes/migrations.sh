@@ -166,7 +166,10 @@ CONF
         on $k systemctl start "postgresql@$version-main"
         as_postgres $k 'repmgr standby register'
     done
-    for k in 1 2 3; do typed $k 'systemctl enable repmgrd; systemctl restart repmgrd; pgrep -x repmgrd'; done
+    for k in 1 2 3; do
+        typed $k 'systemctl enable repmgrd; systemctl restart repmgrd'
+        until_true 60 "repmgrd runs on n$k" on $k pgrep -x repmgrd
+    done
     from_replicas repmgr /etc/repmgr.conf
 }
 
