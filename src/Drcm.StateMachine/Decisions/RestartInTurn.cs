@@ -68,7 +68,12 @@ internal static class RestartInTurn
             var next = left.OrderBy(s => s is { Phase: SlotPhase.Started, FailuresCounted: 0 }).First().Owner;
             var why = $"an operator restarts {resource} on one node after the other: it is the turn of {next}";
             foreach (var slot in left.Where(s => s.Owner == next))
-                StopCommands.Restart(plan, slot, why);
+            {
+                if (StopCommands.WhyNoStart(plan.State, slot)?.Clause(slot.Id) is { } whyNot)
+                    plan.Emit(new RestartDropped(slot.Id), $"{next} does not restart {slot.Id}, because {whyNot}");
+                else
+                    StopCommands.Restart(plan, slot, why);
+            }
         }
     }
 

@@ -29,13 +29,20 @@ internal static class StopCommands
             Start(plan, slots, name, command.Job);
         else if (command.Job is null && WhyJobComesFirst(slots.Select(s => plan.State.Slots[s])) is { } busy)
             plan.Refuse(busy);
-        else if (command.Kind == SwitchKind.Restart && slots.Any(s => WhyNotRestart(s) is not null))
-            RestartOthers(plan, slots, name, command);
-        else if (command.Resource is { } resource && Running(plan.State, slots).DistinctBy(s => s.Owner).Skip(1).Any())
-            RestartInTurn.Begin(plan, resource, Running(plan.State, slots));
-        else
+        else if (command.Kind != SwitchKind.Restart)
             Stop(plan, slots, name, command);
+        else if (slots.Any(s => WhyNotRestart(s) is not null))
+            RestartOthers(plan, slots, name, command);
+        else
+            RestartOnActiveNodes(plan, slots, name, command);
     }
+
+    /// <summary>A node that stands by keeps what no other node can run, but starts nothing.</summary>
+    /// <returns>Null: the slot's owner would start it again.</returns>
+    public static Obstacle? WhyNoStart(ClusterState state, SlotState running) =>
+        state.Nodes.GetValueOrDefault(running.Owner!.Value) is { Standby: not StandbyKind.None } owner
+            ? new Obstacle(Board.FitnessOf(owner.Standby), owner.Id, running, null, null)
+            : null;
 
     /// <summary>Has the owner of a slot restart it, even if it has failed there so often that it would not get the slot
     /// again.</summary>
@@ -146,6 +153,27 @@ internal static class StopCommands
                 : command.Job is null
         );
 
+    private static void RestartOnActiveNodes(Plan plan, ImmutableArray<SlotId> slots, string name, SwitchSlot command)
+    {
+        var obstacles = Running(plan.State, slots).Select(s => WhyNoStart(plan.State, s)).OfType<Obstacle>().ToArray();
+        var others = slots.RemoveRange(obstacles.Select(o => o.Slot.Id));
+        var running = Running(plan.State, others);
+        if (running.Length == 0 && obstacles is [var first, ..])
+        {
+            plan.Refuse(Sentence(first));
+            return;
+        }
+        if (command.Resource is { } resource && running.DistinctBy(s => s.Owner).Skip(1).Any())
+            RestartInTurn.Begin(plan, resource, running);
+        else
+            Stop(plan, others, obstacles is [] ? name : $"the rest of {name}", command);
+        foreach (var obstacle in obstacles.DistinctBy(o => o.Node))
+            plan.Warn(Sentence(obstacle));
+
+        string Sentence(Obstacle o) =>
+            $"{name} is not restarted on {o.Node}: {o.Clause(name)}, and would not start it before {o.Remedy}";
+    }
+
     /// <summary>Restarts the members of a group except its databases, which have a command of their own.</summary>
     private static void RestartOthers(Plan plan, ImmutableArray<SlotId> slots, string name, SwitchSlot command)
     {
@@ -156,9 +184,9 @@ internal static class StopCommands
             return;
         }
         var left = Running(plan.State, slots.RemoveRange(others)).Select(s => s.Id.Resource).Distinct().ToArray();
-        var restarts = Running(plan.State, others).Length > 0;
-        Stop(plan, others, restarts || left.Length == 0 ? name : $"the rest of {name}", command);
-        foreach (var id in restarts ? left : [])
+        var runs = Running(plan.State, others).Length > 0;
+        RestartOnActiveNodes(plan, others, runs || left.Length == 0 ? name : $"the rest of {name}", command);
+        foreach (var id in others.Any(s => plan.State.Slots[s].Stop?.RestartOn is not null) ? left : [])
         {
             var restart = id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all");
             plan.Note($"the server of {id} keeps running; to restart it as well, run {restart}");

@@ -137,12 +137,14 @@ public sealed class WaitingTests
             )
         );
 
-    [Fact]
-    public async Task Restart_ForecastKnowsThatItFails_IsMissed()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Restart_ForecastKnowsThatItFails_IsMissed(bool isStartTried)
     {
         var line = Assert.Single(
             await MissedAsync(
-                [Stop, Start with { Fails = true }],
+                isStartTried ? [Stop, Start with { Fails = true }] : [Stop],
                 [.. Enumerable.Repeat(Running with { Phase = SlotPhase.Free, Owner = null }, 200)],
                 isToTheEnd: false,
                 Asked() with

@@ -46,6 +46,8 @@ internal sealed record Goal(string Slot, string? Node, long Former)
                 goals[slot.Slot] = new Goal(slot.Slot, node, 0);
             else if (request is ClusterStopRequest)
                 goals[slot.Slot] = new Goal(slot.Slot, null, 0);
+            else if (request is ResourceRestartRequest && goals.GetValueOrDefault(slot.Slot) is { Node: null })
+                goals[slot.Slot] = new Goal(slot.Slot, slot.Owner, slot.Token);
         }
         if (request is not (ClusterStartRequest or ResourceStartRequest))
             return [.. goals.Values];

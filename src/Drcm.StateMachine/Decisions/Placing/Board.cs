@@ -334,6 +334,15 @@ internal sealed class Board
     /// <summary>Whether the first start of the cluster still waits for this node.</summary>
     public bool IsAwaited(int node) => _isWaitingForFirstStart && _fitness[node] == Fitness.Pending;
 
+    public static Fitness FitnessOf(StandbyKind standby) =>
+        standby switch
+        {
+            StandbyKind.Operator => Fitness.Standby,
+            StandbyKind.Trouble => Fitness.Troubled,
+            StandbyKind.Shutdown => Fitness.Leaving,
+            _ => Fitness.Fit,
+        };
+
     private static Fitness Judge(NodeDefinition defined, NodeState? known) =>
         known switch
         {
@@ -343,9 +352,6 @@ internal sealed class Board
             { OriginalSince: not null } => Fitness.Original,
             { Status: NodeStatus.Pending } => Fitness.Pending,
             { Status: NodeStatus.Down } => Fitness.Down,
-            { Standby: StandbyKind.Operator } => Fitness.Standby,
-            { Standby: StandbyKind.Trouble } => Fitness.Troubled,
-            { Standby: StandbyKind.Shutdown } => Fitness.Leaving,
-            _ => Fitness.Fit,
+            _ => FitnessOf(known.Standby),
         };
 }
