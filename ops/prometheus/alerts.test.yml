@@ -251,8 +251,8 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: web, instance: n1, severity: critical }
             exp_annotations: 
-              summary: "n1 of web cannot write its disk"
-              description: "It has handed its resources over, and takes no part until it can write again."
+              summary: "n1 of web has failed to write to its disk"
+              description: "It gets no resources until the disk has worked for 30 s."
               runbook: ops/prometheus/runbook.md#drcmnodetrouble
   - name: DrcmCheckBad
     interval: 15s

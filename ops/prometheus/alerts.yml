@@ -120,8 +120,8 @@ groups:
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.cluster }} cannot write its disk"
-          description: "It has handed its resources over, and takes no part until it can write again."
+          summary: "{{ $labels.instance }} of {{ $labels.cluster }} has failed to write to its disk"
+          description: "It gets no resources until the disk has worked for 30 s."
           runbook: ops/prometheus/runbook.md#drcmnodetrouble
       - alert: DrcmCheckBad
         expr: >-

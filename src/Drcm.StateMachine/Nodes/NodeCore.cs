@@ -322,6 +322,7 @@ public partial class NodeCore
             IsLeaving = _leaving.HasBegun,
             IsHostLeaving = _leaving.IsOfHost,
             Trouble = _trouble.What ?? "",
+            IsTroubleOver = _options.Level >= FeatureLevel.Fifth && _trouble.IsOver,
             HoldsExclusive = _reconciler.HoldsExclusive,
             Inherited = _options.Level >= FeatureLevel.Fifth ? _reconciler.InheritedAt(State) : null,
             Slots = _reconciler.Reports,

@@ -14,29 +14,42 @@ internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
     /// <summary>The trouble as a clause for people; null: none.</summary>
     public string? What { get; private set; }
 
-    /// <returns>True: the trouble has begun or ended.</returns>
-    public bool Follow(TimeSpan now, string? what)
+    /// <summary>The disk works again, and the node only waits to see whether that lasts.</summary>
+    public bool IsOver { get; private set; }
+
+    private string Memory => $"{options.TroubleMemory.TotalSeconds:0} s";
+
+    /// <returns>True: <see cref="What"/> has changed.</returns>
+    public bool Follow(TimeSpan now, string? what) => what is null ? Works(now) : Fails(now, what);
+
+    private bool Fails(TimeSpan now, string what)
     {
-        if (what is not null)
+        _since ??= now;
+        _seenAt = now;
+        var isNew = What is null;
+        if (isNew ? now - _since < LastsMin : !IsOver)
+            return false;
+        (What, IsOver) = (what.Length <= Limits.DetailCharsMax ? what : what[..Limits.DetailCharsMax], false);
+        if (isNew)
         {
-            _since ??= now;
-            _seenAt = now;
-            if (What is not null || now - _since < LastsMin)
-                return false;
-            What = what.Length <= Limits.DetailCharsMax ? what : what[..Limits.DetailCharsMax];
             effects.Note(
                 $"trouble of this node: {What}; it asks other nodes to run its resources until that has "
-                    + $"been over for {options.TroubleMemory.TotalSeconds:0} s"
+                    + $"been over for {Memory}"
             );
-            return true;
         }
-        if (What is null)
-            _since = null;
-        if (What is null || now - _seenAt < options.TroubleMemory)
-            return false;
-        What = null;
+        return true;
+    }
+
+    private bool Works(TimeSpan now)
+    {
         _since = null;
-        effects.Note("the trouble of this node has ended");
+        var isRemembered = now - _seenAt < options.TroubleMemory;
+        if (What is null || (IsOver && isRemembered))
+            return false;
+        IsOver = isRemembered;
+        What = isRemembered ? $"its disk works again after a write error in the last {Memory}" : null;
+        if (!isRemembered)
+            effects.Note("the trouble of this node has ended");
         return true;
     }
 }

@@ -239,7 +239,7 @@ internal static class StatusTables
             node.Name == status.Cluster.Node ? new Cell("itself", Tone.Faint) : Ago(node.HeardMs),
             Version(node),
             TimeText.Short(node.Since, status.At),
-            node.SilentMs is null ? node.Reason : node.Doubt!,
+            node.SilentMs is null ? node.Trouble ?? node.Reason : node.Doubt!,
         ];
 
     /// <summary>The version without its commit, for which the table has no room.</summary>

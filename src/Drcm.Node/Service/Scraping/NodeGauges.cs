@@ -177,7 +177,7 @@ internal sealed class NodeGauges : IDisposable
             "Voters that this node reaches, itself included, less the majority; below 0: no quorum.",
             f => f.VotersConnected - f.VotersNeeded
         );
-        Gauge("drcm_trouble", "", "1: this node cannot write its disk, and hands its slots over.", f =>
+        Gauge("drcm_trouble", "", "1: this node could not write to its disk within the last 30 s.", f =>
             Bit(f.Seen.Trouble is not null)
         );
         Gauges("drcm_protection_in_force", "", "1: this protection of the node is active.", f =>

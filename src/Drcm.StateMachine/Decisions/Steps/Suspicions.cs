@@ -36,7 +36,7 @@ internal static class Suspicions
                 new NodeDown(node.Id, node.Round, suspicion.By) { Delay = delay },
                 $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters "
                     + $"({Words.List(suspicion.By)}) "
-                    + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter + delay)}; "
+                    + $"{WhyExpired(view, node, topology.Definition.Timing.DeadAfter + delay)}; "
                     + (
                         node.IsStranded
                             ? "that counts as a shutdown, because the majority was shut down before it; "
@@ -47,6 +47,12 @@ internal static class Suspicions
             );
         }
     }
+
+    /// <summary>A node that cannot write its log is expired although its keep-alives arrive (O7).</summary>
+    private static string WhyExpired(LeaderView view, NodeState node, TimeSpan time) =>
+        CurrentReports.Of(view, node) is { IsFresh: true, Report.Trouble: not "" and var trouble }
+            ? $"did not acknowledge it for {Words.Seconds(time)}, and it reports trouble ({Words.Clip(trouble)})"
+            : $"lost contact with it for {Words.Seconds(time)}";
 
     /// <summary>End of the sentence: the resources that the node keeps.</summary>
     private static string Kept(ClusterState state, NodeId node)

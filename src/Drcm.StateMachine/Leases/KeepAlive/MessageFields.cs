@@ -137,6 +137,7 @@ internal static class MessageFields
             Disks = f.HasMore(r?.Disks.IsEmpty == false) ? f.Parts(r?.Disks, DiskReport.CountMax, Disk) : [],
             Gateways = f.HasMore(r?.Gateways.Length > 0) ? f.Text(r?.Gateways) : "",
             Inherited = f.HasValue(r?.Inherited is not null) ? f.Number(r?.Inherited) : null,
+            IsTroubleOver = f.HasMore(r?.IsTroubleOver == true) && f.Flag(r?.IsTroubleOver),
         };
 
     /// <summary>Cuts a longer release name of a later release: it is no reason to ignore the node.</summary>

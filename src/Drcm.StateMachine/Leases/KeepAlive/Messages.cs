@@ -126,6 +126,9 @@ public sealed record NodeReport
     /// written: ...</c>; empty: it does not.</summary>
     public string Trouble { get; init; } = "";
 
+    /// <summary>The disk works again, so <see cref="Trouble"/> ends by itself. Only the status uses it.</summary>
+    public bool IsTroubleOver { get; init; }
+
     /// <summary>The sender has received nothing from the receiver for D/2, so the receiver's answers do not
     /// arrive.</summary>
     public bool IsDeafToYou { get; init; }

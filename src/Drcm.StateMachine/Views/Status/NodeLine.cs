@@ -96,6 +96,10 @@ public sealed record NodeLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trouble { get; init; }
 
+    /// <summary>The node's disk works again, so its trouble ends by itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTroubleOver { get; init; }
+
     /// <summary>The voters that no longer renew the node's lease, although it is up in the log.</summary>
     public ImmutableArray<string> ExpiredBy
     {

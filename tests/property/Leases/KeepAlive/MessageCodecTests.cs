@@ -398,6 +398,7 @@ public sealed class MessageCodecTests
             Originals = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new NodeId(AnyText(random, 9)))],
             Gateways = AnyText(random, 15),
             Inherited = random.Chance(0.5) ? random.Below(9) : null,
+            IsTroubleOver = random.Chance(0.5),
             FormerStoodStillFor = new TimeSpan(random.Chance(0.5) ? AnyNumber(random) : 0),
             Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
             Disks =

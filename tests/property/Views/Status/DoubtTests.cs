@@ -74,6 +74,37 @@ public sealed class DoubtTests
         Assert.Equal(isReplaced, remedy.Contains("Other nodes run", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Status_DiskWorksAgainAndFailsAgain_EveryNodeSaysWhatIsSoNow()
+    {
+        var world = After(DiskCluster.Of(3));
+        world.Hosts[N1].Trouble = "no space left";
+        world.RunFor(TimeSpan.FromSeconds(4));
+
+        world.Hosts[N1].Trouble = "";
+        world.RunFor(World.TroubleMemory / 4);
+        Assert.All(Findings(), text => Assert.Matches("its disk works again.*ends by itself", text));
+        Assert.DoesNotMatch(@"no\s+space|free\s+space", StatusPage.Plain(StatusOf(world, N1)));
+
+        world.Hosts[N1].Trouble = "read-only";
+        world.RunFor(World.TroubleMemory / 4);
+        Assert.All(Findings(), text => Assert.Matches("read-only; (free space|run drcm status)", text));
+
+        IEnumerable<string> Findings() =>
+            from node in world.Hosts.Keys
+            let finding = Health.Of(StatusOf(world, node)).Findings.Single(f => f.Code == "node-trouble")
+            select $"{finding.Sentence}; {finding.Remedy}";
+    }
+
+    [Fact]
+    public void Status_NodeIsDownBecauseOfItsDisk_DoesNotBlameTheNetwork()
+    {
+        var world = After(DiskCluster.Of(3), "full-disk n1 - 600000");
+        world.RunFor(TimeSpan.FromSeconds(8));
+
+        Assert.Matches("^node n1 is down: .* did not acknowledge .*no space left", StatusOf(world, N2).Nodes[0].Reason);
+    }
+
     [Theory]
     [InlineData(false, true, "healthy")]
     [InlineData(true, true, "two-primaries")]

@@ -24,8 +24,8 @@ internal static class NodeLines
     private static NodeLine WithReports(NodeLine line, NodeSnapshot seen)
     {
         var id = new NodeId(line.Name);
-        if (seen.RecentReportOf(id)?.Trouble is [_, ..] trouble)
-            line = line with { Trouble = trouble };
+        if (seen.RecentReportOf(id) is { Trouble: not "" } report)
+            line = line with { Trouble = report.Trouble, IsTroubleOver = report.IsTroubleOver };
         if (line.Status != NodeStatus.Up)
             return line;
         var expiredBy = seen.State.Voters.Where(voter =>

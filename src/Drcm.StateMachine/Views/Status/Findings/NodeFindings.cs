@@ -112,8 +112,9 @@ internal static class NodeFindings
             if (node.Name == self && status.Trouble is not null)
                 continue;
             var isLogged = node.Standby == StandbyKind.Trouble;
-            var what = isLogged ? node.Reason : $"{node.Name} has trouble of its own: {node.Trouble}";
-            yield return new(Degraded, "node-trouble", [node.Name], what, "run drcm status there to see what to do")
+            var what = node.Trouble is null ? node.Reason : $"{node.Name} has trouble of its own: {node.Trouble}";
+            var remedy = node.IsTroubleOver ? DiskRemedy(node) : "run drcm status there to see what to do";
+            yield return new(Degraded, "node-trouble", [node.Name], what, remedy)
             {
                 Incidents = isLogged ? [Troubled(node)] : [],
             };
@@ -151,8 +152,7 @@ internal static class NodeFindings
         {
             ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
             var remedy =
-                alike.Key.Trouble is { } trouble
-                    ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
+                alike.Key.Trouble is { } trouble ? $"drcmd runs there, but {trouble}; {DiskRemedy(alike.First())}"
                 : alike.Key.Refusal is { } refusal ? $"its connections were refused: {refusal}"
                 : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
@@ -202,6 +202,11 @@ internal static class NodeFindings
             );
         }
     }
+
+    public static string DiskRemedy(NodeLine? node) =>
+        node is { IsTroubleOver: true }
+            ? "its journal has the error, and the trouble ends by itself after that time"
+            : "free space on that disk or repair it";
 
     public static Incident Troubled(NodeLine node) =>
         new(IncidentKind.NodeTrouble, node.Name, node.Since, Sentences.Troubled(new NodeId(node.Name)), node.Reason);

@@ -36,7 +36,7 @@ internal static class ProtectionFindings
                 "node-trouble",
                 [self],
                 $"{self} has trouble of its own: {trouble}",
-                "free space on that disk or repair it"
+                NodeFindings.DiskRemedy(status.Nodes.FirstOrDefault(n => n.Name == self))
                     + (IsReplaced(status) ? ". Other nodes run its resources until then" : "")
             )
             {

@@ -55,8 +55,8 @@ internal static class SilenceFindings
         var slots = Grouped(status, slot => slot.Owner == node.Name);
         var voters = status.Nodes.Where(voter => voter.IsVoter).ToList();
         var others = voters.FindAll(voter => voter.IsUp);
-        var isBlocked = others.Count(voter => !voter.HasTrouble) * 2 <= voters.Count;
-        ImmutableArray<string> troubled = [.. others.Where(voter => voter.HasTrouble).Select(voter => voter.Name)];
+        ImmutableArray<string> troubled = [.. others.Where(v => v.HasTrouble && !v.IsTroubleOver).Select(v => v.Name)];
+        var isBlocked = (others.Count - troubled.Length) * 2 <= voters.Count;
         var (why, remedy) =
             isBlocked && !troubled.IsEmpty
                 ? (
