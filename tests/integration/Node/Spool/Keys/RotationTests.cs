@@ -13,8 +13,10 @@ public sealed class RotationTests
 {
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    /// <summary>The leader stays until the old key retires. Then it replaces its connection to the last follower, which
+    /// may need an election.</summary>
     [Fact]
-    public async Task Rotate_AFollowerKilledInEveryStep_NobodyIsDownTheLeaderStaysAndTheOldKeyIsRefused()
+    public async Task Rotate_AFollowerKilledInEveryStep_NobodyIsDownAndTheOldKeyIsRefused()
     {
         using var cluster = new KeyCluster();
         var before = await StartAsync(cluster);
@@ -24,8 +26,9 @@ public sealed class RotationTests
         var begun = await cluster.Client(asked).RotateKeyAsync(Test);
         foreach (var step in new[] { "none", "accept_both", "send_new", "retire_old" })
         {
-            if (step != "none")
-                await cluster.UntilAsync(leader, step, s => Has(s.Key!, begun, step), Test);
+            var seen = await cluster.UntilAsync(leader, step, s => step == "none" || Has(s.Key!, begun, step), Test);
+            if (!Has(seen.Key!, begun, "retire_old"))
+                Assert.Equal((leader, before.Cluster.Term), (seen.Cluster.Leader, seen.Cluster.Term));
             cluster.Kill(victim);
             cluster.Start(victim);
         }
@@ -37,13 +40,12 @@ public sealed class RotationTests
                 Test
             );
 
-        var after = await cluster.UntilAsync(
+        await cluster.UntilAsync(
             leader,
             "all heard",
             s => s.Nodes.All(n => n.Name == leader || n.HeardMs < 2000),
             Test
         );
-        Assert.Equal((leader, before.Cluster.Term), (after.Cluster.Leader, after.Cluster.Term));
         var events = await EventsAsync(cluster, leader);
         Assert.DoesNotContain(events, e => e.Event == "node.down");
         Assert.Equal(
