@@ -113,6 +113,9 @@ internal sealed class ModelHost(NodeId id)
 
     public SortedSet<SlotId> Unstartable { get; } = [];
 
+    /// <summary>Slots whose start does not end.</summary>
+    public SortedSet<SlotId> Starting { get; } = [];
+
     public NodeReport? LastReport { get; private set; }
 
     public void BootAnew()
@@ -237,7 +240,7 @@ internal sealed class ModelHost(NodeId id)
         }
         else if (run.Phase == RunPhase.Starting && !Unstartable.Contains(slot.Id) && HasFilesystems(state, slot.Id))
         {
-            run.Phase = RunPhase.Started;
+            run.Phase = Starting.Contains(slot.Id) ? RunPhase.Starting : RunPhase.Started;
         }
         return before != (run.Phase, run.Failures);
     }

@@ -61,6 +61,8 @@ internal sealed record FailbackVerdict(
             return new FailbackVerdict(null, Apart: other);
         if (board.Replicas.HoldsFailback(running) is { } held)
             return held;
+        if (NotYetRunning(state, running) is { } used)
+            return new FailbackVerdict(Cause: null, Awaited: $"{used} runs on {home}");
         // While the log makes it a member, nothing can be committed for a moment. The slots would run nowhere.
         if (state.Pair is { IsSolo: true } && Pairs.IsWanted(state) && !state.Voters.Contains(home))
             return new FailbackVerdict(Cause: null, Awaited: $"{home} votes again");
@@ -88,6 +90,19 @@ internal sealed record FailbackVerdict(
         : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
         : Awaited is not null ? $" until {Awaited}"
         : null;
+
+    /// <summary>A resource that the slots follow, and that has not started at home. They would run nowhere until it
+    /// has. Null: there is none.</summary>
+    private static ResourceId? NotYetRunning(ClusterState state, Running running)
+    {
+        var follows = Topology.Of(state.Definition!).Follows;
+        foreach (var used in running.Slots.SelectMany(slot => follows.GetValueOrDefault(slot.Id, [])))
+        {
+            if (!state.SlotsOf(used).Any(s => s.Phase == SlotPhase.Started && s.Owner == running.Home))
+                return used;
+        }
+        return null;
+    }
 
     private static bool IsDue(LeaderView view, SlotTopology slot) =>
         slot.Resource.Failback switch

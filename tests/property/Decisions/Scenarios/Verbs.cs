@@ -55,6 +55,8 @@ internal static class Verbs
         ["stoppable"] = (run, words) => Marked(run, words).Unstoppable.Remove(run.Slot(words[0])),
         ["stopping"] = (run, words) => Marked(run, words).Stopping.Add(run.Slot(words[0])),
         ["stopped"] = (run, words) => Marked(run, words).Stopping.Remove(run.Slot(words[0])),
+        ["starting"] = (run, words) => Marked(run, words).Starting.Add(run.Slot(words[0])),
+        ["started"] = (run, words) => Marked(run, words).Starting.Remove(run.Slot(words[0])),
         ["unstartable"] = (run, words) => Marked(run, words).Unstartable.Add(run.Slot(words[0])),
         ["startable"] = (run, words) => Marked(run, words).Unstartable.Remove(run.Slot(words[0])),
         ["mount"] = (run, words) => run.Cluster.Host(run.Node(words[2])).Mounts[run.Slot(words[0]).Resource] = words[4],
