@@ -12,10 +12,6 @@ namespace Drcm.Property.Tests.Configuration.Describing;
 /// <c>DRCM_REWRITE=1</c> writes them.</summary>
 public sealed partial class ConfigurationPageTests
 {
-    private const string Counts =
-        "The last column of each table of keys says when a change takes effect. If it says "
-        + "*at once* or *with the next start of the resource*, make the change with `drcm config apply`.";
-
     private const string Clone = "a-service-on-every-node-clone-activeactive";
 
     /// <summary>Sections without a name for each row.</summary>
@@ -37,7 +33,8 @@ public sealed partial class ConfigurationPageTests
             `drcm cluster init` writes the first file, and `drcm config template` prints a sample with comments.
             `drcm config check` reports problems in your file. `man cm.cfg` describes the syntax.
             The file is the same on all nodes, and cannot include other files.
-            {Counts}
+            `#` begins a comment, and a row cannot continue on the next line.
+            If a change takes effect *at once* or *with the next start of the resource*, use `drcm config apply`.
             To change `udpport`, `tcpport` or the first `keep_alive_ip`,
             [edit the file on every node](howto.md#edit-the-file-on-every-node).
 
@@ -65,7 +62,7 @@ public sealed partial class ConfigurationPageTests
 
             This page describes the sections of `/etc/drcm/cm.cfg` for resources, groups, options, checks,
             replication and alerts.
-            [Configuration](configuration.md) has the settings of the cluster and its nodes. {Counts}
+            [Configuration](configuration.md) has the settings of the cluster and its nodes.
 
             ## Resources
 
@@ -99,10 +96,10 @@ public sealed partial class ConfigurationPageTests
             Instead of `nodes=`, you can use the two [node keys](configuration.md#cm_node) from the table above.
             For example, the home node `n1` has `node_services = web`.
             Each backup node then has `node_backup_services = n1:web`.
-            You need the node keys to give a service [several home nodes](checks.md#{Clone}).
+            Only the node keys can run a service on [several nodes at once](checks.md#{Clone}).
             It is an error to use both `nodes=` and the node keys for the same resource.
 
-            `drcm config show` prints the long form: rows with scripts, and node keys for an unranked `nodes=`.
+            `drcm config show` adds each row's default script, and turns `nodes=all` into node keys.
 
             """
         );
@@ -171,7 +168,7 @@ public sealed partial class ConfigurationPageTests
                 $"\nOther spellings: {string.Join(", ", table.Spellings.Select(s => $"`{s.Key}` for `{s.Value}`"))}.\n"
             );
         if (table.Reserved.Count > 0)
-            page.Append($"\nAccepted, but ignored: {Names(table.Reserved)}.\n");
+            page.Append($"\nIgnored keys: {Names(table.Reserved)}.\n");
         if (table.Rows.Any(k => k.IsOriginal))
             page.Append(
                 "\nNew since the DataReel Cluster Manager: "
