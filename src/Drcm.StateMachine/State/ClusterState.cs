@@ -321,8 +321,7 @@ public sealed record SlotState
     /// command.</summary>
     public LogIndex RestartQueuedAt { get; init; }
 
-    /// <summary>The slot has failed after its start, and does not run again yet. Only for the history and the metrics:
-    /// no placement depends on it.</summary>
+    /// <summary>The slot has failed after its start, and does not run again yet.</summary>
     public bool IsInRepair { get; init; }
 
     /// <summary>The site of the node that has released it last, which has the first backups; empty: none.</summary>

@@ -91,14 +91,15 @@ internal sealed record FailbackVerdict(
         : Awaited is not null ? $" until {Awaited}"
         : null;
 
-    /// <summary>A resource that the slots follow, and that has not started at home. They would run nowhere until it
-    /// has. Null: there is none.</summary>
+    /// <summary>A resource that the slots follow, and that is not running at home yet. They would run nowhere until
+    /// it is. Null: there is none.</summary>
     private static ResourceId? NotYetRunning(ClusterState state, Running running)
     {
         var follows = Topology.Of(state.Definition!).Follows;
         foreach (var used in running.Slots.SelectMany(slot => follows.GetValueOrDefault(slot.Id, [])))
         {
-            if (!state.SlotsOf(used).Any(s => s.Phase == SlotPhase.Started && s.Owner == running.Home))
+            var atHome = state.SlotsOf(used).Where(s => s.Owner == running.Home);
+            if (!atHome.Any(s => s is { Phase: SlotPhase.Started, IsInRepair: false }))
                 return used;
         }
         return null;

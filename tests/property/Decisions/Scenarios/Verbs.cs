@@ -293,7 +293,10 @@ internal static class Verbs
     /// <summary><c>fail service:web@n1 on n1 [times]</c>.</summary>
     private static void Fail(StoryRun run, string[] words)
     {
-        var ran = Marked(run, words).Runs[run.Slot(words[0])];
+        var (host, slot) = (Marked(run, words), run.Slot(words[0]));
+        var ran = host.Runs[slot];
+        if (host.Starting.Contains(slot))
+            ran.Phase = RunPhase.Starting;
         ran.Failures += words.Length > 3 ? int.Parse(words[3], CultureInfo.InvariantCulture) : 1;
         ran.Detail = "exit status 1";
         ran.IsConflict = false;
