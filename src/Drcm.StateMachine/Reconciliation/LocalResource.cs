@@ -146,6 +146,12 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     public TimeSpan LastEnd { get; set; }
 
+    public TimeSpan MonitorBegan { get; set; }
+
+    /// <summary>A process has ended, and the monitor takes so long that it is probably starting the resource again.
+    /// The resource is not reported as running until that monitor has finished.</summary>
+    public bool IsInDoubt { get; set; }
+
     /// <summary>Number of removals by other programs with less than <see cref="Reconciler.EndsSpan"/> between two of
     /// them.</summary>
     public int Removals { get; set; }

@@ -26,6 +26,7 @@ public partial class Reconciler
         if (resource.Action is not null)
         {
             InterruptIfNeeded(resource, mustRelease || isToGiveWay, slot is not null, effects);
+            DoubtAfterEnd(resource, input.Now);
             return;
         }
         if (resource.NeedsProbe)
@@ -315,7 +316,9 @@ public partial class Reconciler
         if (!MayAcquire(resource.Here, input))
             return;
         resource.NextMonitor = NextMonitorOf(resource, input);
+        resource.MonitorBegan = input.Now;
         Begin(resource, ActionKind.Monitor, slot.Id, slot.Token, "monitor");
+        DoubtAfterEnd(resource, input.Now);
     }
 
     /// <summary>When the next monitor is due. All addresses of this host are read in one batch, so their monitors are

@@ -24,6 +24,7 @@ public partial class Reconciler
         )
             return;
         resource.Action = null;
+        resource.IsInDoubt = false;
         _sameSteps = 0;
         switch (action.Kind)
         {
@@ -330,6 +331,22 @@ public partial class Reconciler
             return;
         resource.HasEnded = true;
         LookAgain(now, id);
+    }
+
+    /// <summary>How long a resource counts as running after the end of a process, while its monitor runs. Many ends are
+    /// harmless, and a monitor that only looks is faster.</summary>
+    private static readonly TimeSpan DoubtAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>A script's monitor may start the resource, and tells nothing until that start has ended.</summary>
+    private void DoubtAfterEnd(LocalResource resource, TimeSpan now)
+    {
+        if (resource is not { HasEnded: true, Action.Kind: ActionKind.Monitor } || resource.Id.Kind.CanBeSeen())
+            return;
+        var due = (resource.LastEnd > resource.MonitorBegan ? resource.LastEnd : resource.MonitorBegan) + DoubtAfter;
+        if (now < due)
+            WakeAt(due);
+        else
+            resource.IsInDoubt = true;
     }
 
     /// <summary>A file system has left the table of mounts. Unless drcm stops it, that counts like the end of a

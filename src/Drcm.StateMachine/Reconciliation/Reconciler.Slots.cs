@@ -100,8 +100,9 @@ public partial class Reconciler
             var record = Record(slot);
             var resource = _resources.GetValueOrDefault(slot.Id.Resource);
             var phase = PhaseOf(slot, record);
+            var detail = phase == RunPhase.Starting && resource?.IsInDoubt == true ? "it has ended" : record.Detail;
             reports.Add(
-                new SlotReport(slot.Id, slot.Token, phase, record.Failures, record.Detail)
+                new SlotReport(slot.Id, slot.Token, phase, record.Failures, detail)
                 {
                     IsConflict = record.IsConflict,
                     OutSince = record.OutSince,
@@ -133,7 +134,8 @@ public partial class Reconciler
             return RunPhase.Starting;
         return resource.Phase switch
         {
-            LocalPhase.Running => IsToStop(slot) ? RunPhase.Stopping : RunPhase.Started,
+            LocalPhase.Running when IsToStop(slot) => RunPhase.Stopping,
+            LocalPhase.Running => resource.IsInDoubt ? RunPhase.Starting : RunPhase.Started,
             LocalPhase.Stopping => RunPhase.Stopping,
             // The failed stop belongs to an older token. The start under the new token waits for it.
             LocalPhase.Unknown when resource.Token < record.Token && !IsToStop(slot) => RunPhase.Starting,

@@ -1,4 +1,5 @@
 using Drcm.StateMachine;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
 using FsCheck;
 using FsCheck.Xunit;
@@ -26,6 +27,8 @@ public sealed class ProcessEndStories
 
     private int Failures => Assert.Single(_node.Reports).Failures;
 
+    private RunPhase Phase => Assert.Single(_node.Reports).Phase;
+
     [Fact]
     public void ItIsGone_OneLookIsEnough()
     {
@@ -44,6 +47,36 @@ public sealed class ProcessEndStories
 
         Assert.Equal(["start nginx"], _node.Done);
         Assert.Equal((1, 1), (_looks, Failures));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void MonitorRestartsItSlowly_IsReportedAsStartingMeanwhile(bool hasMonitorBegun)
+    {
+        if (hasMonitorBegun)
+            StepAfter(seconds: 2);
+        _node.EndProcess(Web);
+        StepAfter(seconds: 0);
+        for (var i = 0; i < 5; i++)
+            StepAfter(seconds: 0.1);
+        Assert.Equal(RunPhase.Started, Phase);
+
+        StepAfter(seconds: 0.5);
+        Assert.Equal(RunPhase.Starting, Phase);
+
+        _node.Run();
+        Assert.Equal((RunPhase.Started, 0), (Phase, Failures));
+        Assert.Equal(["start nginx"], _node.Done);
+    }
+
+    [Fact]
+    public void MonitorIsSlowAndNoProcessHasEnded_IsReportedAsRunning()
+    {
+        StepAfter(seconds: 2);
+        StepAfter(seconds: 10);
+
+        Assert.Equal((1, RunPhase.Started), (_node.Asked, Phase));
     }
 
     /// <summary>A monitor may be wrong. Unless a process has just ended, one failed check does not count, only a second
@@ -142,6 +175,12 @@ public sealed class ProcessEndStories
         // Five ends of processes with two checks each, the first regular check after the start, and one regular check a
         // minute.
         Assert.InRange(looks, 0, 11 + (int)(node.Now - began).TotalMinutes);
+    }
+
+    private void StepAfter(double seconds)
+    {
+        _node.Now += TimeSpan.FromSeconds(seconds);
+        _node.Step();
     }
 
     private void Kill()
