@@ -98,6 +98,20 @@ own_script() {
     typed 2 'pgrep -fx "sleep infinity"'
 }
 
+hanging_service() {
+    shown docs/scripts.md "Restart a service that runs but does not answer" | put /etc/drcm/resources/web.sh 1
+    first_file
+    edit 1 /etc/drcm/cm.cfg 's|^web, nginx$|&, /etc/drcm/resources/web.sh|'
+    typed 1 'drcm config apply /etc/drcm/cm.cfg --with-files' 'n2 has got'
+    typed 1 'drcm resource restart service:web --wait'
+    until_served_by n1
+    typed 1 'pkill -STOP -x nginx'
+    until_true $patience "the test has failed" holds '.type == "resource.failed"' on 3 drcm events tail
+    until_served_by n1
+    "$hosts" stop 1
+    until_served_by n2
+}
+
 shared_disk() {
     local disk=/dev/disk/by-id/scsi-360014 version
     version=$(on 1 ls /usr/lib/postgresql)
@@ -259,7 +273,7 @@ recovery() {
     until_healthy
 }
 
-all=(checks own_script shared_disk scheduled_copies two_nodes shared_witness recovery
+all=(checks own_script hanging_service shared_disk scheduled_copies two_nodes shared_witness recovery
     from_{keepalived,pacemaker,heartbeat,patroni,repmgr,pg_auto_failover}
     every_node relations arrival_script add_and_remove cluster_group crontab replicated_directory ocf_group
     service_link link_local second_network firewall:{nftables,iptables,firewalld}
