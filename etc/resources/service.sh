@@ -1,7 +1,7 @@
 #!/bin/bash
 # Starts, stops or watches a system service, with whatever this host has for it.
 # usage: service.sh SERVICE_NAME start|stop|restart|reload|watch|status
-# watch starts the service if it does not run. Exit: 0 done (status: running or still stopping), 1 failed, 2 usage, 3 not running (status only),
+# watch starts the service if it does not run, but leaves a crashed unit to drcm. Exit: 0 done (status: running or still stopping), 1 failed, 2 usage, 3 not running (status only),
 # 127 when drcm runs it, else 1: the service cannot run on this host, because its unit, init script or program is missing.
 # drcm-shutdown: when the host shuts down, systemd leaves the service to this script until drcm has stopped.
 # shellcheck disable=SC2046,SC2086 # Names of units have no blanks.
@@ -154,6 +154,12 @@ ended_early() {
         awk -v RS= -F '[=\n]' '$4 > $2 && $4 - $2 < 10000000 { is_early = 1 } END { exit !is_early }'
 }
 
+# drcm restarts a crashed unit itself, so that it can count the failure and show the outage. A unit with a job is being stopped or started.
+has_crashed() {
+    [ -n "${DRCM_ACTION:-}" ] && has_systemd && systemctl show -p Result,Job -- $(units) |
+        awk -v RS= '/Result=/ && !/Result=success|Job=[0-9]/ { is_crashed = 1 } END { exit !is_crashed }'
+}
+
 # systemd leaves processes behind with KillMode=process, and if they do not die in time.
 end_rest() {
     ! is_active "$@" || fail "$name was started again at once; systemctl status $name says by what"
@@ -200,6 +206,7 @@ case $action in
     watch)
         is_running && exit 0
         ended_early && fail "$name ended within 10 s of its start$(cause)"
+        has_crashed && fail "$name has crashed$(cause)"
         echo "service.sh: $name does not run; starting it" >&2
         start_service
         ;;

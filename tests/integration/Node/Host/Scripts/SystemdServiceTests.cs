@@ -40,6 +40,7 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                         *" ActiveState") show ActiveState $(state $unit) ;;
                         *" Type,ActiveState") printf 'Type=forking\nActiveState=%s\n\n' $(state $unit) ;;
                         *" ExecMain"*) cat /run/$unit.life 2>/dev/null ;;
+                        *" Result,Job") cat /run/$unit.result 2>/dev/null ;;
                         *" LoadState,ActiveState"*)
                             printf 'LoadState=loaded\nActiveState=%s\n' $(state $unit)
                             echo "Job=$(cat /run/job 2>/dev/null)"
@@ -207,6 +208,28 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
             """
         );
         Assert.Equal($"{exitCode}\n", seen);
+    }
+
+    [Theory]
+    [InlineData("watch", "signal", "", "1 3")]
+    [InlineData("watch", "oom-kill", "", "1 3")]
+    [InlineData("watch", "success", "", "0 0")]
+    [InlineData("watch", "exit-code", "17", "0 0")]
+    [InlineData("", "signal", "", "0 0")]
+    public async Task Watch_UnitHasEnded_ACrashIsLeftToDrcm(string action, string result, string job, string exitCodes)
+    {
+        host.StandIn("systemctl", Systemctl);
+        var seen = await host.ScenarioAsync(
+            $"""
+            mkdir -p /run/systemd/system
+            rm -f /run/web.active
+            printf 'Result={result}\nJob={job}\n' >/run/web.result
+            DRCM_ACTION={action} service.sh web watch 2>/dev/null; watched=$?
+            service.sh web status; echo $watched $?
+            rm -f /run/web.*
+            """
+        );
+        Assert.Equal($"{exitCodes}\n", seen);
     }
 
     /// <summary>The next connection would start the service on the node that has just stopped it. A service that may
