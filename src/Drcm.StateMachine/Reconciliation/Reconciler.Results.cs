@@ -66,7 +66,7 @@ public partial class Reconciler
                     Notices.Withdraw(resource.Id, AddressTrouble.Claimed);
                 resource.FailuresInRow = 0;
                 resource.MonitorFailures = 0;
-                resource.NextMonitor = resource.HasEnded ? now : now + MonitorAgain;
+                resource.NextMonitor = resource.HasEnded ? now + PauseAfterEnd(resource) : now + MonitorAgain;
                 Degrade(resource, result, effects);
                 effects.Note($"started {resource.Id} for {action.Slot} (token {action.Token})");
                 break;
@@ -311,9 +311,12 @@ public partial class Reconciler
             ActionOutcome.Killed => "was ended",
         };
 
-    /// <summary>How many process exits in a row trigger a monitor at once; after that, only the regular monitor runs.
+    /// <summary>How many process exits in a row trigger a monitor at once; after that, the monitor follows a pause.
     /// Otherwise the node would do nothing else if each monitor starts the resource and it ends again.</summary>
     private const int EndsMax = 5;
+
+    private static TimeSpan PauseAfterEnd(LocalResource resource) =>
+        resource.EndsInRow > EndsMax ? MonitorAgain : TimeSpan.Zero;
 
     /// <summary>The longest time between two process exits, or removals of an address, that count as in a
     /// row.</summary>
@@ -327,10 +330,8 @@ public partial class Reconciler
             return;
         resource.EndsInRow = now - resource.LastEnd < EndsSpan ? resource.EndsInRow + 1 : 1;
         resource.LastEnd = now;
-        if (resource.EndsInRow > EndsMax)
-            return;
         resource.HasEnded = true;
-        LookAgain(now, id);
+        LookAgain(now + PauseAfterEnd(resource), id);
     }
 
     /// <summary>How long a resource counts as running after the end of a process, while its monitor runs. Many ends are

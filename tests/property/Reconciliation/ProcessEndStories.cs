@@ -152,6 +152,19 @@ public sealed class ProcessEndStories
         Assert.Equal(3, Failures);
     }
 
+    [Fact]
+    public void ItKeepsCrashing_EachCrashIsFoundWithinTwoSeconds()
+    {
+        for (var crashes = 1; crashes <= 8; crashes++)
+        {
+            RunAfter(seconds: 13);
+            Kill();
+            _node.Run();
+            RunAfter(seconds: 2);
+            Assert.Equal(crashes, Failures);
+        }
+    }
+
     /// <summary>A monitor that leaves a process each time must not cause endless checks.</summary>
     [Property]
     public void ProcessesKeepEnding_MonitorIsContent_NoFailureAndFewLooks(PositiveInt[] pauses)
@@ -172,15 +185,21 @@ public sealed class ProcessEndStories
         }
         Assert.Equal(["start nginx"], node.Done);
         Assert.Equal(0, Assert.Single(node.Reports).Failures);
-        // Five ends of processes with two checks each, the first regular check after the start, and one regular check a
-        // minute.
-        Assert.InRange(looks, 0, 11 + (int)(node.Now - began).TotalMinutes);
+        // Five ends of processes with two checks each, the first regular check after the start, and then one check in
+        // two seconds.
+        Assert.InRange(looks, 0, 11 + (int)((node.Now - began).TotalSeconds / 2));
     }
 
     private void StepAfter(double seconds)
     {
         _node.Now += TimeSpan.FromSeconds(seconds);
         _node.Step();
+    }
+
+    private void RunAfter(double seconds)
+    {
+        StepAfter(seconds);
+        _node.Run();
     }
 
     private void Kill()
