@@ -106,7 +106,7 @@ hanging_service() {
     typed 1 'drcm resource restart service:web --wait'
     until_served_by n1
     typed 1 'pkill -STOP -x nginx'
-    until_true $patience "the test has failed" holds '.type == "resource.failed"' on 3 drcm events tail
+    until_true $patience "the test has failed" holds true on 3 drcm events tail --type resource.failed
     until_served_by n1
     "$hosts" stop 1
     until_served_by n2
