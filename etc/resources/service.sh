@@ -154,11 +154,17 @@ ended_early() {
         awk -v RS= -F '[=\n]' '$4 > $2 && $4 - $2 < 10000000 { is_early = 1 } END { exit !is_early }'
 }
 
-# drcm restarts a crashed unit itself, so that it can count the failure and show the outage. A unit with a job is being stopped or started.
+# drcm restarts a crashed unit itself, so that it can count the failure and show the outage.
+# drcm would stop all parts for that, so one crashed database among several is started here.
 has_crashed() {
-    [ -n "${DRCM_ACTION:-}" ] && has_systemd && systemctl show -p Result,Job -- $(units) |
-        awk -v RS= '/Result=/ && !/Result=success|Job=[0-9]/ { is_crashed = 1 } END { exit !is_crashed }'
+    [ -n "${DRCM_ACTION:-}" ] && has_systemd || return 1
+    local results
+    results=$(systemctl show -p Result -- $(units))
+    [[ $results = Result=* && $results != *=success* ]]
 }
+
+# systemd is stopping or starting the service, for example in a restart by hand. The end of its processes is no failure then.
+has_job() { has_systemd && systemctl show -p Job -- "$name" $(units) | grep -q '^Job=[0-9]'; }
 
 # systemd leaves processes behind with KillMode=process, and if they do not die in time.
 end_rest() {
@@ -205,8 +211,10 @@ case $action in
         ;;
     watch)
         is_running && exit 0
-        ended_early && fail "$name ended within 10 s of its start$(cause)"
-        has_crashed && fail "$name has crashed$(cause)"
+        if ! has_job; then
+            ended_early && fail "$name ended within 10 s of its start$(cause)"
+            has_crashed && fail "$name has crashed$(cause)"
+        fi
         echo "service.sh: $name does not run; starting it" >&2
         start_service
         ;;

@@ -31,7 +31,10 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                             echo 'ExecStart={ path=/usr/bin/lost ; argv[]=/usr/bin/lost ; code=exited ; status=203 }'
                             ;;
                         "sql SubState") has active sql && echo exited || echo dead ;;
-                        "sql Wants,ConsistsOf") printf 'Wants=network.target sql@main\nConsistsOf=sql@main\n' ;;
+                        "sql Wants,ConsistsOf")
+                            parts="sql@main$(has active sql@two && echo ' sql@two')"
+                            printf 'Wants=network.target %s\nConsistsOf=%s\n' "$parts" "$parts"
+                            ;;
                         "sql ConsistsOf") echo sql@main ;;
                         "sql Type") echo oneshot ;;
                         *" ConsistsOf") echo ;;
@@ -40,7 +43,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                         *" ActiveState") show ActiveState $(state $unit) ;;
                         *" Type,ActiveState") printf 'Type=forking\nActiveState=%s\n\n' $(state $unit) ;;
                         *" ExecMain"*) cat /run/$unit.life 2>/dev/null ;;
-                        *" Result,Job") cat /run/$unit.result 2>/dev/null ;;
+                        *" Result") cat /run/$unit.result 2>/dev/null ;;
+                        *" Job") echo "Job=$(cat /run/$unit.job 2>/dev/null)" ;;
                         *" LoadState,ActiveState"*)
                             printf 'LoadState=loaded\nActiveState=%s\n' $(state $unit)
                             echo "Job=$(cat /run/job 2>/dev/null)"
@@ -59,7 +63,7 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                 ;;
             start)
                 [ $name != absent ] && [ $name != lost ] && [ ! -e /run/broken ] &&
-                    touch /run/$name.active && rm -f /run/$name.failed
+                    for unit; do touch /run/$unit.active && rm -f /run/$unit.failed; done
                 [ $name != sql ] || touch /run/sql@main.active
                 ;;
             stop) [ ! -e /run/broken ] && for unit; do rm -f /run/$unit.active /run/$unit.ending; done ;;
@@ -223,13 +227,49 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
             $"""
             mkdir -p /run/systemd/system
             rm -f /run/web.active
-            printf 'Result={result}\nJob={job}\n' >/run/web.result
+            echo Result={result} >/run/web.result; echo {job} >/run/web.job
             DRCM_ACTION={action} service.sh web watch 2>/dev/null; watched=$?
             service.sh web status; echo $watched $?
             rm -f /run/web.*
             """
         );
         Assert.Equal($"{exitCodes}\n", seen);
+    }
+
+    /// <summary>After a failure, drcm would stop the whole service.</summary>
+    [Theory]
+    [InlineData("", "1")]
+    [InlineData("touch /run/sql@two.active", "0")]
+    public async Task Watch_PartHasCrashed_IsNoFailureWhileAnotherPartRuns(string other, string exitCode)
+    {
+        host.StandIn("systemctl", Systemctl);
+        var seen = await host.ScenarioAsync(
+            $"""
+            mkdir -p /run/systemd/system
+            touch /run/sql.active /run/sql@main.failed; {other}
+            echo Result=signal >/run/sql@main.result; echo Result=success >/run/sql@two.result
+            DRCM_ACTION=watch service.sh sql watch 2>/dev/null; echo $?
+            rm -f /run/sql*
+            """
+        );
+        Assert.Equal($"{exitCode}\n", seen);
+    }
+
+    /// <summary>The program of Debian's postgresql.service is /bin/true, which always ends early.</summary>
+    [Fact]
+    public async Task Watch_UnitWithoutAProcessIsRestartedByHand_IsNoFailure()
+    {
+        host.StandIn("systemctl", Systemctl);
+        var seen = await host.ScenarioAsync(
+            """
+            mkdir -p /run/systemd/system
+            echo 17 >/run/sql.job
+            printf 'ExecMainStartTimestampMonotonic=5000000\nExecMainExitTimestampMonotonic=5001000\n' >/run/sql.life
+            DRCM_ACTION=watch service.sh sql watch 2>/dev/null; echo $?
+            rm -f /run/sql*
+            """
+        );
+        Assert.Equal("0\n", seen);
     }
 
     /// <summary>The next connection would start the service on the node that has just stopped it. A service that may
