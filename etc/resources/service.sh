@@ -213,7 +213,7 @@ case $action in
         is_running && exit 0
         if ! has_job; then
             ended_early && fail "$name ended within 10 s of its start$(cause)"
-            has_crashed && fail "$name has crashed$(cause)"
+            has_crashed && fail "$name has crashed; journalctl -u $name says why"
         fi
         echo "service.sh: $name does not run; starting it" >&2
         start_service
