@@ -105,6 +105,8 @@ network_manager() {
     else
         printf '[Match]\nName=eth0\n[Network]\nAddress=%s/24\n' "$net.11" | put $file 1
     fi
+    # systemd-networkd 252 can loop for ever if the host already has its address, but without a broadcast address.
+    on 1 sh -ec "ip -4 address flush dev eth0; ip address add $net.11/24 broadcast + dev eth0"
     on 1 systemctl --quiet enable --now systemd-networkd
     first_file
     typed 1 "$(removals "$again")" Deleted
