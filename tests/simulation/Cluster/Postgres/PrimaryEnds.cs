@@ -38,11 +38,15 @@ internal sealed class PrimaryEnds(World world)
             return;
         }
         var list = data.Server.List;
-        // Replicas that confirm one after the other complete a commit too. Only a daemon notices that.
-        var acknowledged = data.Server.Acknowledged!.Length;
-        if (host.IsTakingPart && acknowledged > _acknowledged.GetValueOrDefault(host.Id))
-            _ = _aloneSince.Remove(host.Id);
-        _acknowledged[host.Id] = acknowledged;
+        // Replicas that confirm one after the other complete a commit too. Only a daemon notices that, and a frozen
+        // one notices it when it continues.
+        if (host.IsTakingPart)
+        {
+            var acknowledged = data.Server.Acknowledged!.Length;
+            if (acknowledged > _acknowledged.GetValueOrDefault(host.Id))
+                _ = _aloneSince.Remove(host.Id);
+            _acknowledged[host.Id] = acknowledged;
+        }
         WorldData[] replicas = [.. world.Hosts.Keys.Select(world.Database!.Of).Where(d => d.Confirms(data, list))];
         var isGuarded = !host.Guard.IsOutOfAction && !_exempt.Contains(host.Id);
         var isConfirmed = host.IsTakingPart && replicas.Count(d => !d.IsSlow) >= list.Needed;
