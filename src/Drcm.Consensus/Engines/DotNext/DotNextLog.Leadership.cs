@@ -8,6 +8,7 @@ namespace Drcm.Consensus.Engines.DotNext;
 public sealed partial class DotNextLog
 {
     private readonly Lock _leadershipSync = new();
+    private readonly ChangeSignal _leaderChanged = new();
     private (long Term, CancellationToken Token)? _own;
 
     private async Task LeadUntilStoppedAsync()
@@ -29,7 +30,7 @@ public sealed partial class DotNextLog
     {
         while (!_stop.IsCancellationRequested)
         {
-            var token = await _engine!.WaitForLeadershipAsync(_stop.Token);
+            var token = await ElectedAsync();
             var term = CurrentTerm;
             if (!await CommitBarrierAsync(term, token))
             {
@@ -53,7 +54,22 @@ public sealed partial class DotNextLog
 
             // The engine may miss the answer of a member that it has just removed, and step down.
             if (IsOnlyMember && !StandsBy)
-                await _engine.GiveUpLeaderAsync(mayStand: true, _stop.Token);
+                await _engine!.GiveUpLeaderAsync(mayStand: true, _stop.Token);
+        }
+    }
+
+    /// <summary>After an election, the engine waits for the index of the term's first entry, even if another leader
+    /// has shortened the log meanwhile. So the wait begins again with each change of the leader.</summary>
+    private async Task<CancellationToken> ElectedAsync()
+    {
+        while (true)
+        {
+            var changed = _leaderChanged.Next;
+            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            var elected = _engine!.WaitForLeadershipAsync(waiting.Token);
+            if (await Task.WhenAny(elected, changed) == elected)
+                return await elected;
+            await waiting.CancelAsync();
         }
     }
 
@@ -82,6 +98,7 @@ public sealed partial class DotNextLog
     /// state and the first round, so the round that it forces is the second one.</summary>
     private void OnLeaderChanged(RaftClusterMember? leader)
     {
+        _leaderChanged.Raise();
         if (leader is { IsRemote: false })
         {
             _ = _engine!.HurryAsync(_stop.Token);

@@ -12,11 +12,18 @@ public sealed partial class DotNextLog
     private volatile bool _isResigning;
     private volatile bool _standsLast;
 
+    /// <summary>The newest term in which this member has stood by. It cannot lead in that term any more.</summary>
+    private long _stoodByTerm = -1;
+
     private bool StandsBy => Trouble is not null || _isResigning || MustStepDown;
 
-    /// <summary>The disk may work again before this leader has stepped down.</summary>
+    /// <summary>The disk may work again before this leader has stepped down. The engine's leadership token does not
+    /// tell whether it leads: there is none if the dropped entry was the first of the term.</summary>
     private bool MustStepDown =>
-        _store!.HasDroppedEntriesSince(CurrentTerm) && !_engine!.LeadershipToken.IsCancellationRequested;
+        CurrentTerm is var term
+        && term > Volatile.Read(ref _stoodByTerm)
+        && _store!.HasDroppedEntriesSince(term)
+        && _engine!.Leader is { IsRemote: false };
 
     public void StandLast(bool isLast) => _standsLast = isLast;
 
@@ -119,6 +126,9 @@ public sealed partial class DotNextLog
                 await (
                     StandsBy ? engine.EnableStandbyModeAsync(_stop.Token) : engine.RevertToNormalModeAsync(_stop.Token)
                 );
+            var term = CurrentTerm;
+            if (engine.Standby)
+                Volatile.Write(ref _stoodByTerm, term);
             await Task.WhenAny(
                 changed,
                 IsAsWanted()
