@@ -199,7 +199,8 @@ public sealed class SetAsideStories
             2,
             $"""
             cp /usr/bin/rsync /var/real
-            printf '%s\n' '#!/bin/sh' 'mount -t tmpfs late {Www}/disk; echo only >{Www}/disk/file' \
+            mkdir /var/disk; mount -t tmpfs late /var/disk; echo only >/var/disk/file
+            printf '%s\n' '#!/bin/sh' 'mount --bind /var/disk {Www}/disk' \
                 'timeout 30 tail -f /dev/null' 'exec /var/real "$@"' >/var/late
             chmod +x /var/late; mount --bind /var/late /usr/bin/rsync
             """
