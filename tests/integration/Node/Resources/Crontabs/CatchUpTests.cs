@@ -56,8 +56,9 @@ public sealed class CatchUpTests : IDisposable
         Assert.StartsWith("line 2: exit 0", result.Detail, StringComparison.Ordinal);
         Assert.Contains("line 5: exit 3", result.Detail, StringComparison.Ordinal);
         var ran = await File.ReadAllLinesAsync(Ran, Test);
+        var directory = Directory.Exists(Me.Home) ? Me.Home : "/";
         Assert.Equal(
-            ["from % stdin", $"hourly two /bin {Me.User} {Me.Home}", "minutely one cron 7", "too"],
+            ["from % stdin", $"hourly two /bin {Me.User} {directory}", "minutely one cron 7", "too"],
             ran.Order(StringComparer.Ordinal)
         );
         Assert.Contains(
