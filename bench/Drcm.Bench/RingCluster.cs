@@ -37,7 +37,7 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
         await hosts.Network.IntroduceAsync(CancellationToken.None);
         // On real hosts, the voters do not share their processors with the other nodes.
         foreach (var other in hosts.Daemons.Skip(Voters))
-            other.Niceness = 0;
+            other.Niceness = 10;
         return new RingCluster(hosts);
     }
 

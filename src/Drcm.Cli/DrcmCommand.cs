@@ -14,7 +14,6 @@ using Drcm.Cli.Replicas.Directories;
 using Drcm.Cli.Replicas.Drbd;
 using Drcm.Cli.Replicas.Postgres;
 using Drcm.Cli.Replicas.SetAside;
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching;
 using Drcm.Cli.Watching.Events;
 using Drcm.Cli.Watching.Excerpts;
@@ -40,41 +39,38 @@ internal static class DrcmCommand
             ("Support", "report log version")
         );
 
-    public static async Task<int> RunAsync(string[] args)
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(
+        string[] args,
+        Terminal terminal,
+        Connect connect,
+        CancellationToken cancellationToken
+    )
     {
-        Terminal.KeepKeypad();
         if (args is ["help", .. var asked])
             args = [.. asked, "--help"];
-        if (args is [LogCommand.AuditName, .. var words and ([] or [['-', ..], ..])] && Screen.Width > 0)
-            args = [LogCommand.AuditName, $"--width={Screen.Width}", .. words];
+        if (args is [LogCommand.AuditName, .. var words and ([] or [['-', ..], ..])] && terminal.Width > 0)
+            args = [LogCommand.AuditName, $"--width={terminal.Width}", .. words];
         if (args is [LogCommand.Name or LogCommand.AuditName or LogCommand.CronExecName, ..])
-            return LogCommand.Become(args);
+            return LogCommand.Become(terminal, args);
         var parsed = Create().Parse(ForeignWords.Translated(args));
-        if (parsed.Errors.Count == 0)
-            return await InvokeAsync(parsed);
-        Screen.Complain($"drcm: {UsageText.Of(parsed)}");
-        return ExitCodes.Usage;
-    }
-
-    private static async Task<int> InvokeAsync(ParseResult parsed)
-    {
+        if (parsed.Errors.Count > 0)
+        {
+            terminal.Complain($"drcm: {UsageText.Of(parsed)}");
+            return ExitCodes.Usage;
+        }
         try
         {
             // A drill handles signals itself, because its way back may take minutes.
             TimeSpan? cleanUp = parsed.CommandResult.Command.Name == DrillCommand.Name ? null : CleanUpTimeout;
-            return await parsed.InvokeAsync(
-                new InvocationConfiguration
-                {
-                    ProcessTerminationTimeout = cleanUp,
-                    EnableDefaultExceptionHandler = false,
-                }
-            );
+            var invocation = new Invocation(terminal, connect) { ProcessTerminationTimeout = cleanUp };
+            return await parsed.InvokeAsync(invocation, cancellationToken);
         }
         catch (IOException e)
         {
             // Commands handle the errors of their own files and sockets. What remains is an error of the output, such
             // as a full disk.
-            ErrorOutput.Say($"drcm: the output cannot be written: {e.Message}");
+            terminal.ComplainIfThere($"drcm: the output cannot be written: {e.Message}");
             return ExitCodes.Failed;
         }
     }

@@ -1,8 +1,11 @@
 using Drcm.Cli;
 using Drcm.Cli.Migration.Original;
-using Drcm.Cli.Shell.Output;
 using Drcm.Node.Host.Clock;
 
 ClosedStreams.Replace();
 PosixTimeZone.Use();
-return ServerProgram.IsCalled ? await ServerProgram.RunAsync(args) : await DrcmCommand.RunAsync(args);
+var terminal = new ProcessTerminal();
+if (ServerProgram.IsCalled)
+    return await ServerProgram.RunAsync(args, terminal);
+terminal.KeepKeypad();
+return await DrcmCommand.RunAsync(args, terminal, path => new ControlClient(path), CancellationToken.None);

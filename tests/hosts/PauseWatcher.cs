@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace Drcm.TestHosts;
 
-/// <summary>Measures for how long the machine does not run a process that is ready. It is a process of its own, with
-/// the priority of the daemons: so it shares their fate, and not the garbage collections of the tests.</summary>
+/// <summary>Measures for how long the machine does not run a process that is ready. It is a process of its own, so
+/// it shares the fate of the daemons, and not the garbage collections of the tests.</summary>
 public sealed class PauseWatcher : IDisposable
 {
     /// <summary>The argument with which this program is the watcher.</summary>
@@ -17,9 +17,8 @@ public sealed class PauseWatcher : IDisposable
     /// <summary>Returns when the watcher runs.</summary>
     public PauseWatcher()
     {
-        string[] words = [.. TestPrograms.Priority, Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"), Verb];
         _process = Process.Start(
-            new ProcessStartInfo(words[0], words[1..])
+            new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"), Verb)
             {
                 UseShellExecute = false,
                 RedirectStandardInput = true,

@@ -74,7 +74,8 @@ public sealed class TestHost : IAsyncDisposable
 
     private string Disk { get; }
 
-    private string[] Enter => _entrance?.CommandLine ?? throw new InvalidOperationException($"{Name} is off");
+    private string[] Enter =>
+        [.. TestPrograms.Patiently, .. _entrance?.CommandLine ?? throw new InvalidOperationException($"{Name} is off")];
 
     /// <summary>Boots the host: connects the cable, mounts private file systems, and starts a first process that only
     /// reaps others.</summary>

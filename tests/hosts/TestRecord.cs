@@ -33,6 +33,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
 
     public static TestRecord? Current => Find();
 
+    public bool IsTimed => isTimed;
+
     /// <summary>The longest pause of the machine since the first daemon with a timer was started; zero without
     /// one.</summary>
     public TimeSpan LongestPause => _watcher?.Longest() ?? TimeSpan.Zero;

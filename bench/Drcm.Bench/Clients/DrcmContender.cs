@@ -46,10 +46,7 @@ internal sealed class DrcmContender(ClusterOfHosts cluster) : Contender(cluster.
             {
                 // Other programs would compile their code at that priority.
                 if (TestPrograms.ArePackaged)
-                {
-                    daemon.Niceness = 0;
                     daemon.Environment = ["DRCM_PRIORITY=realtime"];
-                }
                 await daemon.StartAsync(none);
             }
             if (begin is not null)

@@ -25,9 +25,9 @@ internal static class ConfirmDownCommand
             {
                 var name = parsed.GetRequiredValue(node);
                 if (Sites.NameIn(name) is not null)
-                    name = await OfSiteAsync(name, parsed.GetValue(yes), client, cancellationToken);
+                    name = await OfSiteAsync(parsed.Terminal, name, parsed.GetValue(yes), client, cancellationToken);
                 else if (!parsed.GetValue(yes))
-                    Ask(name, await client.StatusAsync(cancellationToken));
+                    Ask(parsed.Terminal, name, await client.StatusAsync(cancellationToken));
                 return new ConfirmDownRequest(name, parsed.GetValue(reason));
             }
         );
@@ -37,6 +37,7 @@ internal static class ConfirmDownCommand
     /// its name without a leader.</returns>
     /// <exception cref="ControlException">There is no such site, or the user did not confirm.</exception>
     private static async Task<string> OfSiteAsync(
+        Terminal terminal,
         string site,
         bool isConfirmed,
         ControlClient client,
@@ -48,6 +49,7 @@ internal static class ConfirmDownCommand
         if (!isConfirmed)
         {
             Confirmation.Ask(
+                terminal,
                 "confirm-down",
                 string.Concat(nodes.Select(node => $"{Holdings(node, status)}\n"))
                     + "Other nodes will start these resources at once. If a host still runs, its resources run twice.",
@@ -71,12 +73,13 @@ internal static class ConfirmDownCommand
     }
 
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
-    private static void Ask(string node, ClusterStatus status)
+    private static void Ask(Terminal terminal, string node, ClusterStatus status)
     {
         if (status.Nodes.Any(line => line.Name == node && line.RunsOriginal))
         {
             var left = status.Slots.Where(slot => slot.LeftTo == node).Select(slot => slot.Slot).ToList();
             Confirmation.Ask(
+                terminal,
                 "confirm-down",
                 $"{node} ran the DataReel Cluster Manager. Other nodes will start its resources at once: "
                     + $"{(left.Count == 0 ? "none now" : string.Join(", ", left))}.\n"
@@ -93,6 +96,7 @@ internal static class ConfirmDownCommand
                 ? $"{node} owns nothing according to the log."
                 : $"Other nodes will start the resources of {node} at once: {string.Join(", ", held)}.";
         Confirmation.Ask(
+            terminal,
             "confirm-down",
             $"{follows}\nIf that host still runs, its resources run twice.",
             node,

@@ -1,5 +1,4 @@
 using Drcm.Cli.Shell.Acting;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
@@ -57,12 +56,12 @@ internal sealed class Evacuation
 
     /// <summary>Returns when everything runs on its next node.</summary>
     /// <exception cref="ControlException">Something does not.</exception>
-    public async Task RunAsync(bool isJson, CancellationToken cancellationToken)
+    public async Task RunAsync(Terminal terminal, bool isJson, CancellationToken cancellationToken)
     {
         if (_moves.IsEmpty)
             return;
         if (!isJson)
-            Screen.Say($"Moving the resources off {_node}; cm.cfg changes after that.");
+            terminal.Say($"Moving the resources off {_node}; cm.cfg changes after that.");
         long index = 0;
         foreach (var move in _moves.DistinctBy(m => (m.Slot.Group ?? m.Slot.Slot, m.Slot.Home)))
         {
@@ -79,7 +78,7 @@ internal sealed class Evacuation
             throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
         }
         if (!isJson && waiting.Result() is { } result)
-            Screen.Say(result);
+            terminal.Say(result);
     }
 
     /// <summary>After the removal: a requested move would keep a resource from failing back to its home node.</summary>

@@ -32,13 +32,14 @@ internal static class RecoverCommand
             {
                 var plan = await client.RecoveryAsync(cancellationToken);
                 if (parsed.GetValue(dryRun))
-                    return Show(plan, parsed.GetValue(json));
+                    return Show(parsed.Terminal, plan, parsed.GetValue(json));
                 if (plan.WhyNot.Length > 0 && !parsed.GetValue(json))
                     throw new ControlException($"refused: {plan.WhyNot}", plan.Remedy, ExitCodes.Failed);
                 if (plan.WhyNot.Length == 0 && !parsed.GetValue(yes))
-                    Ask(plan);
+                    Ask(parsed.Terminal, plan);
                 var request = new ClusterRecoverRequest([.. plan.Missing.Select(m => m.Node)], parsed.GetValue(reason));
                 return OperatorAction.Report(
+                    parsed.Terminal,
                     await client.CommandAsync(request, cancellationToken),
                     parsed.GetValue(json)
                 );
@@ -46,23 +47,24 @@ internal static class RecoverCommand
         );
     }
 
-    private static int Show(RecoveryPlan plan, bool isJson)
+    private static int Show(Terminal terminal, RecoveryPlan plan, bool isJson)
     {
         if (isJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.RecoveryPlan));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.RecoveryPlan));
         else if (plan.WhyNot.Length > 0)
-            Console.Error.WriteLine($"drcm: refused: {plan.WhyNot}; {plan.Remedy}");
+            terminal.Error.WriteLine($"drcm: refused: {plan.WhyNot}; {plan.Remedy}");
         else
             foreach (var line in RecoveryText.Before(plan, DateTimeOffset.UtcNow).Concat(RecoveryText.Afterwards(plan)))
-                Console.Out.WriteLine(line);
+                terminal.Out.WriteLine(line);
         return plan.WhyNot.Length == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
-    private static void Ask(RecoveryPlan plan)
+    private static void Ask(Terminal terminal, RecoveryPlan plan)
     {
         var gone = plan.Missing.Where(m => !m.HasNewSpool).Select(m => m.Node).ToArray();
         Confirmation.Ask(
+            terminal,
             "cluster recover",
             string.Join(
                 '\n',

@@ -39,6 +39,7 @@ internal static class RemoveNodeCommand
                 {
                     var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
                     return await RunAsync(
+                        parsed.Terminal,
                         parsed.GetRequiredValue(node),
                         file,
                         options.Of(parsed),
@@ -50,6 +51,7 @@ internal static class RemoveNodeCommand
     }
 
     private static async Task<int> RunAsync(
+        Terminal terminal,
         string name,
         FileInForce file,
         ApplyOptions.Choices chosen,
@@ -58,7 +60,7 @@ internal static class RemoveNodeCommand
     )
     {
         var before = await client.StatusAsync(cancellationToken);
-        var text = Without(name, file, before);
+        var text = Without(terminal, name, file, before);
         var evacuation = await Evacuation.PlanAsync(name, text, before, client, cancellationToken);
         if (chosen.Config is { } config)
             ClusterCheck.RequireRoom(config, before, name);
@@ -73,23 +75,30 @@ internal static class RemoveNodeCommand
                 RequireOtherCopies(name, status);
                 evacuation = await Evacuation.PlanAsync(name, text, status, client, cancellationToken);
                 interruption = InterruptedMoves(name);
-                await evacuation.RunAsync(chosen.AsJson, cancellationToken);
+                await evacuation.RunAsync(terminal, chosen.AsJson, cancellationToken);
                 interruption = InterruptedChange(name);
             },
         };
         try
         {
-            var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
+            var exit = await ApplyCommand.RunAsync(
+                terminal,
+                $"cm.cfg without {name}",
+                text,
+                choices,
+                client,
+                cancellationToken
+            );
             if (choices.IsDryRun)
                 return exit;
             if (exit == ExitCodes.Success)
             {
                 await evacuation.EndAsync(cancellationToken);
-                return await EndDaemonAsync(name, file, choices.AsJson, client, cancellationToken);
+                return await EndDaemonAsync(terminal, name, file, choices.AsJson, client, cancellationToken);
             }
             if (exit == ExitCodes.Failed && (await client.PreviewAsync(text, cancellationToken)).IsInForce)
             {
-                await Console.Error.WriteLineAsync(
+                await terminal.Error.WriteLineAsync(
                     $"drcm: cm.cfg no longer has {name}, but its daemon still runs; undo that with drcm config "
                         + $"rollback, or correct the error, and {EndByHand(name)}"
                 );
@@ -117,7 +126,7 @@ internal static class RemoveNodeCommand
         );
 
     /// <exception cref="ControlException">The node cannot be removed.</exception>
-    private static string Without(string name, FileInForce file, ClusterStatus status)
+    private static string Without(Terminal terminal, string name, FileInForce file, ClusterStatus status)
     {
         if (!status.Nodes.Any(n => n.Name == name))
         {
@@ -151,7 +160,7 @@ internal static class RemoveNodeCommand
         if (removal.Obstacles.IsEmpty)
             return removal.Text;
         foreach (var obstacle in removal.Obstacles)
-            Console.Error.WriteLine(obstacle.Render(file.Path));
+            terminal.Error.WriteLine(obstacle.Render(file.Path));
         throw ControlException.Invalid(
             $"{name} is still needed, nothing was changed",
             "change these lines first with drcm config edit"
@@ -220,6 +229,7 @@ internal static class RemoveNodeCommand
 
     /// <returns>The exit code.</returns>
     private static async Task<int> EndDaemonAsync(
+        Terminal terminal,
         string name,
         FileInForce former,
         bool asJson,
@@ -244,7 +254,7 @@ internal static class RemoveNodeCommand
             );
         }
         foreach (var line in answer.Lines)
-            await (asJson ? Console.Error : Console.Out).WriteLineAsync(line);
+            await (asJson ? terminal.Error : terminal.Out).WriteLineAsync(line);
         return ExitCodes.Success;
     }
 }

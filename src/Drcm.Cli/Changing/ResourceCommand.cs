@@ -141,6 +141,7 @@ internal static class ResourceCommand
                 if (stopped && !parsed.GetValue(yes))
                 {
                     Confirmation.Ask(
+                        parsed.Terminal,
                         "clear --stopped",
                         $"If {name} still runs there, it will run twice.",
                         name,

@@ -1,6 +1,5 @@
 using Drcm.Cli.Shell.Acting;
 using Drcm.Cli.Shell.Forecasts;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
@@ -26,7 +25,14 @@ internal static class ApplyCommand
             async (parsed, client, cancellationToken) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                return await RunAsync(path, ConfigFiles.Text(path), options.Of(parsed), client, cancellationToken);
+                return await RunAsync(
+                    parsed.Terminal,
+                    path,
+                    ConfigFiles.Text(path),
+                    options.Of(parsed),
+                    client,
+                    cancellationToken
+                );
             }
         );
     }
@@ -34,6 +40,7 @@ internal static class ApplyCommand
     /// <summary>Checks the file, shows its consequences, asks for confirmation where needed, and applies it.</summary>
     /// <param name="path">Name of the file, for people.</param>
     public static async Task<int> RunAsync(
+        Terminal terminal,
         string path,
         string file,
         ApplyOptions.Choices choices,
@@ -42,7 +49,7 @@ internal static class ApplyCommand
     )
     {
         var (isDryRun, waits, asJson, isSure) = choices;
-        var definition = await CheckAsync(path, CmConfigReader.Read(file));
+        var definition = await CheckAsync(terminal, path, CmConfigReader.Read(file));
         var host = new LinuxHost();
         if (OcfCheck.WhyNotRun(definition, host) is { } whyNot)
             throw ControlException.Invalid(whyNot, "nothing was changed");
@@ -54,57 +61,60 @@ internal static class ApplyCommand
         if (basis is not null)
             await basis.RequireAsync(client, cancellationToken);
         var onlyTells = isSure || isDryRun || basis is not null;
-        Ask(preview.Dropped, onlyTells);
+        Ask(terminal, preview.Dropped, onlyTells);
         var leftBehind = OnlyCopies.LeftBehind(definition, status);
-        AskAboutData(leftBehind, onlyTells);
+        AskAboutData(terminal, leftBehind, onlyTells);
         // The forecast of a dry run has these sentences.
         if (!isDryRun)
-            AskAboutData(preview.Waits, onlyTells);
+            AskAboutData(terminal, preview.Waits, onlyTells);
         var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
-        var lacks = Lacks(choices, file, definition, status, files);
-        Ask([.. files.LeftOut, .. lacks], onlyTells);
+        var lacks = Lacks(terminal, choices, file, definition, status, files);
+        Ask(terminal, [.. files.LeftOut, .. lacks], onlyTells);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
         var text = FoundOptions.Add(file, found);
         var request = new ConfigApplyRequest(text, BasedOn: basis?.Index ?? 0);
         if (!asJson)
-            ShowLines(choices, path, text);
-        if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code)
+            ShowLines(terminal, choices, path, text);
+        if (isDryRun && await files.CopyAsync(terminal, client, request, choices, cancellationToken) is { } code)
             return code;
         var others = await OtherDataWarnings.OfAsync(client, definition, file, cancellationToken);
         if (isDryRun)
-            return ShowDryRun(await client.ForecastAsync(request, cancellationToken), others, asJson);
+            return ShowDryRun(terminal, await client.ForecastAsync(request, cancellationToken), others, asJson);
         foreach (var other in others)
-            await Console.Error.WriteLineAsync($"drcm: warning: {other}");
-        var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
+            await terminal.Error.WriteLineAsync($"drcm: warning: {other}");
+        var plan = asJson ? null : await ShowPlanAsync(terminal, client, request, cancellationToken);
         // drcm node remove is the command that prepares, and has a warning of its own.
         if (choices.Prepare is null && plan is not { Refused.IsEmpty: false })
-            AskAboutNodes(definition, status, onlyTells);
+            AskAboutNodes(terminal, definition, status, onlyTells);
         if (basis is not null && !isSure)
         {
             if (plan is { Refused.IsEmpty: false })
-                return OperatorAction.Foretell(plan, isJson: false);
-            await ConfirmChangeAsync(choices, files, losesNothing: leftBehind.IsEmpty && others.IsEmpty);
+                return OperatorAction.Foretell(terminal, plan, isJson: false);
+            await ConfirmChangeAsync(terminal, choices, files, losesNothing: leftBehind.IsEmpty && others.IsEmpty);
             await basis.RequireAsync(client, cancellationToken);
         }
-        AskAboutOutages(plan, preview, onlyTells);
-        if (choices.Prepare is not null || (!isSure && !Console.IsInputRedirected))
-            await RecheckAsync(client, choices, definition, leftBehind, isSure, cancellationToken);
-        if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit)
+        AskAboutOutages(terminal, plan, preview, onlyTells);
+        if (choices.Prepare is not null || (!isSure && !terminal.IsInputRedirected))
+            await RecheckAsync(terminal, client, choices, definition, leftBehind, isSure, cancellationToken);
+        if (await files.CopyAsync(terminal, client, request, choices, cancellationToken) is { } exit)
             return exit;
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);
-        return waiting is null ? Report(answer) : await waiting.EndAsync(answer, asJson, Report, cancellationToken);
+        return waiting is null
+            ? Report(answer)
+            : await waiting.EndAsync(terminal, answer, asJson, Report, cancellationToken);
 
         int Report(CommandAnswer told) =>
-            OperatorAction.Report(told, asJson, $"whether {path} is in force", "apply it again", () =>
-                Print(basis?.Path ?? path, told, found, uses)
+            OperatorAction.Report(terminal, told, asJson, $"whether {path} is in force", "apply it again", () =>
+                Print(terminal, basis?.Path ?? path, told, found, uses)
             );
     }
 
     /// <summary>What nodes lack for the file, or are not known to have.</summary>
     private static ImmutableArray<string> Lacks(
+        Terminal terminal,
         ApplyOptions.Choices choices,
         string file,
         ClusterDefinition definition,
@@ -116,27 +126,37 @@ internal static class ApplyCommand
             return [];
         return
         [
-            .. ClusterCheck.Lacks(config, file, status, files, Console.Error),
+            .. ClusterCheck.Lacks(config, file, status, files, terminal.Error),
             .. ClusterCheck.Unproven(definition, status.Nodes),
         ];
     }
 
-    private static int ShowDryRun(ForecastAnswer forecast, ImmutableArray<string> warnings, bool asJson) =>
-        OperatorAction.Foretell(forecast with { Notes = [.. forecast.Notes, .. warnings] }, asJson);
+    private static int ShowDryRun(
+        Terminal terminal,
+        ForecastAnswer forecast,
+        ImmutableArray<string> warnings,
+        bool asJson
+    ) => OperatorAction.Foretell(terminal, forecast with { Notes = [.. forecast.Notes, .. warnings] }, asJson);
 
-    private static async Task ConfirmChangeAsync(ApplyOptions.Choices choices, FileCopies files, bool losesNothing)
+    private static async Task ConfirmChangeAsync(
+        Terminal terminal,
+        ApplyOptions.Choices choices,
+        FileCopies files,
+        bool losesNothing
+    )
     {
         foreach (var line in files.Written(isPlan: true))
-            await Console.Error.WriteLineAsync(line);
-        Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes", losesNothing);
+            await terminal.Error.WriteLineAsync(line);
+        Confirmation.Ask(terminal, "this command", choices.Warning, "yes", "this change", "add --yes", losesNothing);
     }
 
     /// <summary>Asks for confirmation if something stops and does not start again.</summary>
-    private static void AskAboutOutages(ForecastAnswer? plan, ConfigPreview preview, bool onlyTells)
+    private static void AskAboutOutages(Terminal terminal, ForecastAnswer? plan, ConfigPreview preview, bool onlyTells)
     {
         var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
-        if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
+        if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !terminal.IsInputRedirected)
             Confirmation.Ask(
+                terminal,
                 "config apply",
                 "With this file, not everything that stops starts again.",
                 "yes",
@@ -149,6 +169,7 @@ internal static class ApplyCommand
     /// <summary>Reads the status again, because a question may have been open for a long time. Then runs the command's
     /// preparation, and asks about further data that would be left behind.</summary>
     private static async Task RecheckAsync(
+        Terminal terminal,
         ControlClient client,
         ApplyOptions.Choices choices,
         ClusterDefinition definition,
@@ -160,7 +181,7 @@ internal static class ApplyCommand
         var status = await client.StatusAsync(cancellationToken);
         if (choices.Prepare is { } prepare)
             await prepare(status);
-        AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
+        AskAboutData(terminal, OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
     }
 
     /// <exception cref="ControlException">The daemon does not know something in the file. It would ignore that, and
@@ -190,7 +211,7 @@ internal static class ApplyCommand
     }
 
     /// <summary>Prints the lines that differ from the configuration in force, if this user can read its text.</summary>
-    private static void ShowLines(ApplyOptions.Choices choices, string path, string text)
+    private static void ShowLines(Terminal terminal, ApplyOptions.Choices choices, string path, string text)
     {
         var former =
             choices.Basis is { } basis ? (basis.Text, basis.Index)
@@ -199,14 +220,15 @@ internal static class ApplyCommand
             : (Text: text, Index: 0);
         if (former.Text == text)
             return;
-        DiffCommand.PrintLines(former.Text, $"configuration {former.Index}", text, path);
-        Console.Out.WriteLine();
+        DiffCommand.PrintLines(terminal, former.Text, $"configuration {former.Index}", text, path);
+        terminal.Out.WriteLine();
     }
 
     /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied
     /// all the same.</summary>
     /// <returns>Null: there is no forecast.</returns>
     private static async Task<ForecastAnswer?> ShowPlanAsync(
+        Terminal terminal,
         ControlClient client,
         ControlRequest request,
         CancellationToken cancellationToken
@@ -216,7 +238,7 @@ internal static class ApplyCommand
         {
             var plan = await client.ForecastAsync(request, cancellationToken);
             if (plan.Refused.IsEmpty && !plan.Steps.IsEmpty)
-                ForecastPage.Print(plan with { Notes = [] }, Console.Out);
+                terminal.Out.Write(terminal.Fit(ForecastPage.Of(plan with { Notes = [] })));
             return plan;
         }
         catch (ControlException)
@@ -227,12 +249,12 @@ internal static class ApplyCommand
     }
 
     /// <exception cref="ControlException">The file has errors.</exception>
-    private static async Task<ClusterDefinition> CheckAsync(string path, CmConfigFile read)
+    private static async Task<ClusterDefinition> CheckAsync(Terminal terminal, string path, CmConfigFile read)
     {
         var errors = 0;
         foreach (var finding in read.Diagnostics)
         {
-            await Console.Error.WriteLineAsync(finding.Render(path));
+            await terminal.Error.WriteLineAsync(finding.Render(path));
             if (finding.Severity == Severity.Error)
                 errors++;
         }
@@ -246,7 +268,7 @@ internal static class ApplyCommand
 
     /// <summary>Lists what will run nowhere. Asks for confirmation if there is a terminal.</summary>
     /// <exception cref="ControlException">The user did not confirm.</exception>
-    private static void Ask(ImmutableArray<DroppedLine> dropped, bool isSure)
+    private static void Ask(Terminal terminal, ImmutableArray<DroppedLine> dropped, bool isSure)
     {
         if (dropped.IsEmpty)
             return;
@@ -254,31 +276,32 @@ internal static class ApplyCommand
             $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"
         );
         var list = $"With this file, no node runs these any more:\n{string.Join('\n', lines)}";
-        Ask(list, "that they are to stop", isSure);
+        Ask(terminal, list, "that they are to stop", isSure);
     }
 
     /// <summary>Lists what nodes lack for the file. Asks for confirmation if there is a terminal.</summary>
     /// <exception cref="ControlException">The user did not confirm.</exception>
-    private static void Ask(ImmutableArray<string> lacks, bool isSure)
+    private static void Ask(Terminal terminal, ImmutableArray<string> lacks, bool isSure)
     {
         if (lacks.IsEmpty)
             return;
         var list =
             $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\n"
             + "The plan does not know that: a start that needs any of it will fail.";
-        Ask(list, "that the file is to be applied all the same", isSure);
+        Ask(terminal, list, "that the file is to be applied all the same", isSure);
     }
 
     /// <summary>Warns of nodes that the file removes, and asks for confirmation. A join creates a version of the
     /// configuration, so undoing an edit could otherwise remove a node unnoticed.</summary>
     /// <exception cref="ControlException">The user did not confirm.</exception>
-    private static void AskAboutNodes(ClusterDefinition next, ClusterStatus status, bool isSure)
+    private static void AskAboutNodes(Terminal terminal, ClusterDefinition next, ClusterStatus status, bool isSure)
     {
         string[] leaving = [.. status.Nodes.Select(n => n.Name).Except(next.Nodes.Select(n => n.Id.Value))];
         if (leaving is not [var first, .. var others])
             return;
         var leave = $"{string.Join(", ", leaving)} {(others is [] ? "leaves" : "leave")} the cluster";
         Ask(
+            terminal,
             $"With this file, {leave}: what runs there is stopped, and drcm keeps running there without a say.\n"
                 + $"To move the resources first and end the daemon, use drcm node remove {ShellWords.Quoted(first)}.",
             $"that {leave}",
@@ -286,32 +309,44 @@ internal static class ApplyCommand
         );
     }
 
-    private static void AskAboutData(ImmutableArray<string> leftBehind, bool isSure)
+    private static void AskAboutData(Terminal terminal, ImmutableArray<string> leftBehind, bool isSure)
     {
         if (leftBehind.IsEmpty)
             return;
-        Ask(string.Join('\n', leftBehind), "that the file is to be applied all the same", isSure, losesNothing: false);
+        Ask(
+            terminal,
+            string.Join('\n', leftBehind),
+            "that the file is to be applied all the same",
+            isSure,
+            losesNothing: false
+        );
     }
 
-    private static void Ask(string warning, string agreed, bool isSure, bool losesNothing = true)
+    private static void Ask(Terminal terminal, string warning, string agreed, bool isSure, bool losesNothing = true)
     {
-        if (isSure || Console.IsInputRedirected)
-            Console.Error.WriteLine(warning);
+        if (isSure || terminal.IsInputRedirected)
+            terminal.Error.WriteLine(warning);
         else
-            Confirmation.Ask("config apply", warning, "yes", agreed, "", losesNothing);
+            Confirmation.Ask(terminal, "config apply", warning, "yes", agreed, "", losesNothing);
     }
 
-    private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)
+    private static void Print(
+        Terminal terminal,
+        string path,
+        CommandAnswer answer,
+        ImmutableArray<FoundOption> found,
+        AssumedRows uses
+    )
     {
-        Console.Out.WriteLine($"{path} is in force as number {answer.Index}.");
+        terminal.Out.WriteLine($"{path} is in force as number {answer.Index}.");
         foreach (var line in answer.Lines)
-            Screen.Say($"  {line}");
+            terminal.Say($"  {line}");
         if (answer.Lines.IsEmpty)
-            Screen.Say("  no node, resource or timing has changed; every node has the new text now");
+            terminal.Say("  no node, resource or timing has changed; every node has the new text now");
         foreach (var use in found)
-            Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
+            terminal.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
         foreach (var line in uses.Advice())
-            Console.Out.WriteLine(line);
-        Console.Out.WriteLine("drcm status shows how the nodes follow.");
+            terminal.Out.WriteLine(line);
+        terminal.Out.WriteLine("drcm status shows how the nodes follow.");
     }
 }

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Forecasts;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model.Fencing;
@@ -45,6 +44,8 @@ internal static class CheckCommand
         command.SetBody(
             (parsed, cancellationToken) =>
                 RunAsync(
+                    parsed.Terminal,
+                    parsed.Connect,
                     PathOf(parsed, file, config),
                     parsed.GetValue(node),
                     parsed.GetValue(cluster),
@@ -73,6 +74,8 @@ internal static class CheckCommand
         };
 
     private static async Task<int> RunAsync(
+        Terminal terminal,
+        Connect connect,
         string path,
         string? node,
         bool asksNodes,
@@ -96,7 +99,7 @@ internal static class CheckCommand
         var distances = new Distances(status: null);
         if (asksNodes && file.Definition is not null)
         {
-            distances = await Distances.AskAsync(file, cancellationToken);
+            distances = await Distances.AskAsync(connect, file, cancellationToken);
             findings = findings.AddRange(ClusterCheck.Findings(path, here, findings)).AddRange(distances.Warnings);
         }
         ImmutableArray<FenceMeans> fencing = file.Definition is { } definition
@@ -105,10 +108,10 @@ internal static class CheckCommand
         if (asJson)
         {
             var report = CheckReport.Of(path, findings, file.Definition, fencing, linux);
-            Console.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.CheckReport));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.CheckReport));
         }
         else
-            Print(path, findings, file.Definition, fencing, linux, distances);
+            Print(terminal, path, findings, file.Definition, fencing, linux, distances);
         return ExitCodeOf(findings);
     }
 
@@ -118,6 +121,7 @@ internal static class CheckCommand
         : ExitCodes.Warnings;
 
     private static void Print(
+        Terminal terminal,
         string path,
         ImmutableArray<Diagnostic> findings,
         ClusterDefinition? definition,
@@ -127,16 +131,16 @@ internal static class CheckCommand
     )
     {
         foreach (var finding in findings)
-            Console.WriteLine(Coloured(finding, path));
+            terminal.Out.WriteLine(Coloured(terminal, finding, path));
         if (!findings.IsEmpty)
-            Console.WriteLine();
+            terminal.Out.WriteLine();
         var errors = findings.Count(d => d.Severity == Severity.Error);
-        Console.WriteLine(
-            $"{Paint.Bold(path)}: {Count(errors, "error")}, {Count(findings.Length - errors, "warning")}"
+        terminal.Out.WriteLine(
+            $"{terminal.Bold(path)}: {Count(errors, "error")}, {Count(findings.Length - errors, "warning")}"
         );
         if (definition is null)
         {
-            Console.WriteLine("drcmd cannot start with this file.");
+            terminal.Out.WriteLine("drcmd cannot start with this file.");
             return;
         }
         var summary = ConfigSummary.On(host, definition, fencing.All(f => f.EndsHost));
@@ -152,18 +156,19 @@ internal static class CheckCommand
         {
             // Escape sequences have no width, so they are added after the wrapping.
             var first = $"  {label.PadRight(LabelWidth)}";
-            var wrapped = Wrapping.Fill(first, text, first.Length, Screen.Width);
-            Console.WriteLine($"  {Paint.Bold(first[2..])}{wrapped[first.Length..]}");
+            var wrapped = Wrapping.Fill(first, text, first.Length, terminal.Width);
+            terminal.Out.WriteLine($"  {terminal.Bold(first[2..])}{wrapped[first.Length..]}");
         }
     }
 
     private static string Count(int number, string noun) => number == 1 ? $"1 {noun}" : $"{number} {noun}s";
 
-    private static string Coloured(Diagnostic finding, string path)
+    private static string Coloured(Terminal terminal, Diagnostic finding, string path)
     {
-        var line = Screen.Width > 0 ? Wrapping.Fill("", finding.Render(path), 2, Screen.Width) : finding.Render(path);
+        var line =
+            terminal.Width > 0 ? Wrapping.Fill("", finding.Render(path), 2, terminal.Width) : finding.Render(path);
         return finding.Severity == Severity.Error
-            ? line.Replace(" error:", $" {Paint.Red("error")}:", StringComparison.Ordinal)
-            : line.Replace(" warning:", $" {Paint.Yellow("warning")}:", StringComparison.Ordinal);
+            ? line.Replace(" error:", $" {terminal.Red("error")}:", StringComparison.Ordinal)
+            : line.Replace(" warning:", $" {terminal.Yellow("warning")}:", StringComparison.Ordinal);
     }
 }

@@ -24,12 +24,20 @@ internal static class DiffCommand
             to,
             config,
         };
-        command.SetBody(parsed => Run(parsed.GetValue(from), parsed.GetValue(to), parsed.GetRequiredValue(config)));
+        command.SetBody(parsed =>
+            Run(parsed.Terminal, parsed.GetValue(from), parsed.GetValue(to), parsed.GetRequiredValue(config))
+        );
         return command;
     }
 
     /// <summary>Prints the lines in which two different texts differ, as <c>diff -u</c> does.</summary>
-    public static void PrintLines(string former, string formerName, string present, string presentName)
+    public static void PrintLines(
+        Terminal terminal,
+        string former,
+        string formerName,
+        string present,
+        string presentName
+    )
     {
         (former, present) = (Secrets.Shown(former), Secrets.Shown(present));
         var lines =
@@ -37,30 +45,30 @@ internal static class DiffCommand
                 ? "The texts differ only in secrets, which are not shown."
                 : UnidiffRenderer.GenerateUnidiff(former, present, formerName, presentName);
         foreach (var line in lines.TrimEnd().Split('\n'))
-            Console.WriteLine(line.TrimEnd('\r'));
+            terminal.Out.WriteLine(line.TrimEnd('\r'));
     }
 
     /// <returns>As diff(1): 1 if they differ.</returns>
-    private static int Run(string? from, string? to, string config)
+    private static int Run(Terminal terminal, string? from, string? to, string config)
     {
         var versions = VersionFiles.Read(config);
         var (former, formerName) = TextOf(versions, from);
         var (present, presentName) = from is null ? (LimitedFile.Config(config), config) : TextOf(versions, to);
         if (former == present)
         {
-            Console.WriteLine($"{formerName} and {presentName} are the same");
+            terminal.Out.WriteLine($"{formerName} and {presentName} are the same");
             return ExitCodes.Success;
         }
         var changes = VersionFiles.Changes(former, present);
-        Console.WriteLine(changes.IsEmpty ? "Both have the same effect." : "What changes:");
+        terminal.Out.WriteLine(changes.IsEmpty ? "Both have the same effect." : "What changes:");
         foreach (var change in changes)
-            Console.WriteLine($"  {change}");
-        Console.WriteLine();
-        PrintLines(former, formerName, present, presentName);
+            terminal.Out.WriteLine($"  {change}");
+        terminal.Out.WriteLine();
+        PrintLines(terminal, former, formerName, present, presentName);
         if (from is null)
         {
-            Console.WriteLine();
-            Console.WriteLine(
+            terminal.Out.WriteLine();
+            terminal.Out.WriteLine(
                 $"'drcm config apply {config}' brings this file into force; 'drcm config restore' replaces it with "
                     + "the one in force."
             );

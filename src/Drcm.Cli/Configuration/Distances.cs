@@ -17,11 +17,15 @@ internal sealed class Distances(ClusterStatus? status)
 
     private IEnumerable<Finding> Findings => status is null ? [] : DistanceFindings.Of(status);
 
-    public static async Task<Distances> AskAsync(CmConfigFile file, CancellationToken cancellationToken)
+    public static async Task<Distances> AskAsync(
+        Connect connect,
+        CmConfigFile file,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            var daemon = new ControlClient(Path.Combine(file.Local.RunDir, ControlProtocol.SocketName));
+            var daemon = connect(Path.Combine(file.Local.RunDir, ControlProtocol.SocketName));
             return new(await daemon.StatusAsync(cancellationToken));
         }
         catch (ControlException)

@@ -24,7 +24,7 @@ internal static class EditCommand
             async (parsed, client, cancellationToken) =>
             {
                 var choices = options.Of(parsed);
-                if (Console.IsInputRedirected && !choices.IsSure && !choices.IsDryRun)
+                if (parsed.Terminal.IsInputRedirected && !choices.IsSure && !choices.IsDryRun)
                 {
                     throw ControlException.Invalid(
                         "config edit asks for confirmation, and there is no terminal",
@@ -37,17 +37,28 @@ internal static class EditCommand
                 var basis = file with { Index = draft.Index };
                 try
                 {
-                    return await RunAsync(draft, basis, choices with { Basis = basis }, client, cancellationToken);
+                    return await RunAsync(
+                        parsed.Terminal,
+                        draft,
+                        basis,
+                        choices with
+                        {
+                            Basis = basis,
+                        },
+                        client,
+                        cancellationToken
+                    );
                 }
                 finally
                 {
-                    Keep(draft, basis);
+                    Keep(parsed.Terminal, draft, basis);
                 }
             }
         );
     }
 
     private static async Task<int> RunAsync(
+        Terminal terminal,
         Draft draft,
         FileInForce basis,
         ApplyOptions.Choices choices,
@@ -61,33 +72,33 @@ internal static class EditCommand
         {
             draft.Edit();
             text = ConfigFiles.Text(draft.Path);
-        } while (!choices.IsSure && WantsToCorrect(draft, CmConfigReader.Read(text)));
+        } while (!choices.IsSure && WantsToCorrect(terminal, draft, CmConfigReader.Read(text)));
         if (text == basis.Text)
         {
-            await Console.Error.WriteLineAsync("The text is unchanged, so nothing was applied.");
+            await terminal.Error.WriteLineAsync("The text is unchanged, so nothing was applied.");
             return ExitCodes.Success;
         }
-        var exit = await ApplyCommand.RunAsync(draft.Path, text, choices, client, cancellationToken);
+        var exit = await ApplyCommand.RunAsync(terminal, draft.Path, text, choices, client, cancellationToken);
         if (exit == ExitCodes.Success && !choices.IsDryRun)
             File.Delete(draft.Path);
         return exit;
     }
 
     /// <summary>Shows errors, and offers the editor again.</summary>
-    private static bool WantsToCorrect(Draft draft, CmConfigFile read)
+    private static bool WantsToCorrect(Terminal terminal, Draft draft, CmConfigFile read)
     {
-        if (Console.IsInputRedirected || !read.HasErrors)
+        if (terminal.IsInputRedirected || !read.HasErrors)
             return false;
         foreach (var finding in read.Diagnostics)
-            Console.Error.WriteLine(finding.Render(draft.Path));
-        Console.Error.Write("Edit it again? [Y/n] ");
-        return Confirmation.Answer()?.ToLowerInvariant() is "" or "y" or "yes"
+            terminal.Error.WriteLine(finding.Render(draft.Path));
+        terminal.Error.Write("Edit it again? [Y/n] ");
+        return terminal.ReadAnswer()?.ToLowerInvariant() is "" or "y" or "yes"
             ? true
             : throw ControlException.Invalid("the text has errors, nothing was changed", "");
     }
 
     /// <summary>Says where the text is, or deletes a copy that has nothing new.</summary>
-    private static void Keep(Draft draft, FileInForce basis)
+    private static void Keep(Terminal terminal, Draft draft, FileInForce basis)
     {
         if (!ConfigFiles.TryText(draft.Path, out var text, out _))
             return;
@@ -95,6 +106,6 @@ internal static class EditCommand
         if (text == basis.Text)
             File.Delete(draft.Path);
         else
-            Console.Error.WriteLine($"Your text is kept as {draft.Path}; {use}.");
+            terminal.Error.WriteLine($"Your text is kept as {draft.Path}; {use}.");
     }
 }

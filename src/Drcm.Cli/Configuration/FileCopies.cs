@@ -48,6 +48,7 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
     /// <returns>The exit code, if only the files change; null: the request is still to be sent.</returns>
     /// <exception cref="ControlException">A node has not got what the plan says.</exception>
     public async Task<int?> CopyAsync(
+        Terminal terminal,
         ControlClient client,
         ConfigApplyRequest apply,
         ApplyOptions.Choices choices,
@@ -63,7 +64,7 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
         var done = choices.IsDryRun
             ? this
             : await AskAsync(client, new ConfigFilesRequest(apply.ConfigText), cancellationToken);
-        var output = choices.AsJson ? Console.Error : Console.Out;
+        var output = choices.AsJson ? terminal.Error : terminal.Out;
         foreach (var line in done.Written(choices.IsDryRun))
             output.WriteLine(line);
         if (done.LeftOut.Except(LeftOut, StringComparer.Ordinal).FirstOrDefault() is { } failure)
@@ -73,7 +74,7 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
         var answer = LeftOut.Any()
             ? CommandAnswer.Refused(RefusalCode.NotYet, "cm.cfg is in force already, but not every node has its files")
             : new CommandAnswer(CommandOutcome.Committed, 0, ["cm.cfg is in force already."]);
-        return OperatorAction.Report(answer, choices.AsJson);
+        return OperatorAction.Report(terminal, answer, choices.AsJson);
     }
 
     private static async Task<FileCopies> AskAsync(

@@ -15,11 +15,11 @@ internal static class HistoryCommand
             config,
             json,
         };
-        command.SetBody(parsed => Run(parsed.GetRequiredValue(config), parsed.GetValue(json)));
+        command.SetBody(parsed => Run(parsed.Terminal, parsed.GetRequiredValue(config), parsed.GetValue(json)));
         return command;
     }
 
-    private static int Run(string config, bool asJson)
+    private static int Run(Terminal terminal, string config, bool asJson)
     {
         var versions = VersionFiles.Read(config);
         ImmutableArray<VersionLine> lines =
@@ -36,24 +36,24 @@ internal static class HistoryCommand
         ];
         if (asJson)
         {
-            Console.WriteLine(JsonSerializer.Serialize(new VersionList(lines), ConfigJson.Default.VersionList));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(new VersionList(lines), ConfigJson.Default.VersionList));
             return ExitCodes.Success;
         }
         foreach (var line in lines)
         {
             var at = line.At?.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)
                 ?? "at an unknown time";
-            Console.WriteLine(
-                $"{Paint.Bold($"{line.Index}")}  {at}  {line.By}{(line == lines[0] ? "  (in force)" : "")}"
+            terminal.Out.WriteLine(
+                $"{terminal.Bold($"{line.Index}")}  {at}  {line.By}{(line == lines[0] ? "  (in force)" : "")}"
             );
             foreach (var change in line.Changes)
-                Console.WriteLine($"    {change}");
+                terminal.Out.WriteLine($"    {change}");
             if (line.Changes.IsEmpty)
-                Console.WriteLine(
+                terminal.Out.WriteLine(
                     line == lines[^1] ? "    the oldest that this node has" : "    only text that changes nothing"
                 );
         }
-        Console.WriteLine(
+        terminal.Out.WriteLine(
             "drcm config diff INDEX compares one with the newest; drcm config rollback INDEX returns to it."
         );
         return ExitCodes.Success;

@@ -17,17 +17,17 @@ internal static class RestoreCommand
         {
             config,
         };
-        command.SetBody(parsed => Run(parsed.GetRequiredValue(config)));
+        command.SetBody(parsed => Run(parsed.Terminal, parsed.GetRequiredValue(config)));
         return command;
     }
 
-    private static int Run(string config)
+    private static int Run(Terminal terminal, string config)
     {
         var inForce = VersionFiles.Read(config)[0];
         var edited = LimitedFile.Config(config);
         if (edited == inForce.Text)
         {
-            Console.WriteLine($"{config} is the configuration in force already");
+            terminal.Out.WriteLine($"{config} is the configuration in force already");
             return ExitCodes.Success;
         }
         RefuseWrongHostname(config, edited, inForce.Text);
@@ -48,7 +48,7 @@ internal static class RestoreCommand
                 ExitCodes.Failed
             );
         }
-        Console.WriteLine($"{config} is configuration {inForce.Index} again; the edited file is {kept}");
+        terminal.Out.WriteLine($"{config} is configuration {inForce.Index} again; the edited file is {kept}");
         return ExitCodes.Success;
     }
 

@@ -31,6 +31,7 @@ internal static class RollbackCommand
                             ExitCodes.Failed
                         );
                     return ApplyCommand.RunAsync(
+                        parsed.Terminal,
                         $"configuration {version.Index}",
                         version.Text,
                         options.Of(parsed),

@@ -15,26 +15,26 @@ internal static class ShowCommand
             config,
             json,
         };
-        command.SetBody(parsed => Run(parsed.GetRequiredValue(config), parsed.GetValue(json)));
+        command.SetBody(parsed => Run(parsed.Terminal, parsed.GetRequiredValue(config), parsed.GetValue(json)));
         return command;
     }
 
-    private static int Run(string path, bool asJson)
+    private static int Run(Terminal terminal, string path, bool asJson)
     {
         var file = ConfigFiles.Read(path);
         foreach (var finding in file.Diagnostics.Where(d => d.Severity == Severity.Error))
-            Console.Error.WriteLine(finding.Render(path));
+            terminal.Error.WriteLine(finding.Render(path));
         if (file.Definition is not { } definition)
             return ExitCodes.Failed;
         if (asJson)
         {
             var report = ShowReport.Of(path, definition, file.Local);
-            Console.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.ShowReport));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.ShowReport));
         }
         else
         {
-            Console.WriteLine($"# {path} in effect; cluster digest {ConfigDigest.Of(definition)}");
-            Console.Write(CanonicalText.Render(definition, file.Local));
+            terminal.Out.WriteLine($"# {path} in effect; cluster digest {ConfigDigest.Of(definition)}");
+            terminal.Out.Write(CanonicalText.Render(definition, file.Local));
         }
         return ExitCodes.Success;
     }

@@ -20,25 +20,25 @@ internal static class TemplateCommand
             output,
             json,
         };
-        command.SetBody(parsed => Run(parsed.GetValue(output), parsed.GetValue(json)));
+        command.SetBody(parsed => Run(parsed.Terminal, parsed.GetValue(output), parsed.GetValue(json)));
         return command;
     }
 
-    private static int Run(string? output, bool asJson)
+    private static int Run(Terminal terminal, string? output, bool asJson)
     {
         if (output is not null)
             ConfigFiles.Create(output, ConfigTemplate.Text);
         if (asJson)
-            Console.WriteLine(
+            terminal.Out.WriteLine(
                 JsonSerializer.Serialize(
                     new TemplateReport(output, ConfigTemplate.Text),
                     ConfigJson.Default.TemplateReport
                 )
             );
         else if (output is null)
-            Console.Write(ConfigTemplate.Text);
+            terminal.Out.Write(ConfigTemplate.Text);
         else
-            Console.WriteLine($"{output} written; edit it, then drcm config check --config {output}");
+            terminal.Out.WriteLine($"{output} written; edit it, then drcm config check --config {output}");
         return ExitCodes.Success;
     }
 }

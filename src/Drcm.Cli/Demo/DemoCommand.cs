@@ -58,7 +58,7 @@ internal static class DemoCommand
                         "leave one of them out",
                         ExitCodes.Usage
                     );
-                return await DemoRun.RunAsync(options, cancellationToken);
+                return await DemoRun.RunAsync(parsed.Terminal, options, cancellationToken);
             }
         );
         return command;

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Demo;
@@ -11,7 +10,7 @@ internal static class DemoRun
 {
     private static readonly TimeSpan ShowInterval = TimeSpan.FromMilliseconds(100);
 
-    public static async Task<int> RunAsync(DemoOptions options, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(Terminal terminal, DemoOptions options, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var hangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
@@ -21,18 +20,18 @@ internal static class DemoRun
         });
         var result =
             options.IsJson ? await TellAsync(options, new PlainScreen(TextWriter.Null), ended.Token)
-            : Terminal.IsPerson ? await LiveScreen.RunAsync(screen => TellAsync(options, screen, ended.Token))
-            : await TellAsync(options, new PlainScreen(Console.Out), ended.Token);
+            : terminal.IsPerson ? await LiveScreen.RunAsync(terminal, screen => TellAsync(options, screen, ended.Token))
+            : await TellAsync(options, new PlainScreen(terminal.Out), ended.Token);
         if (options.IsJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(result, DemoJson.Default.DemoResult));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(result, DemoJson.Default.DemoResult));
         if (result.Ok)
             return ExitCodes.Success;
         if (ended.IsCancellationRequested)
         {
-            Console.Error.WriteLine("drcm demo: interrupted; its daemons are ended and its directory is removed");
+            terminal.Error.WriteLine("drcm demo: interrupted; its daemons are ended and its directory is removed");
             return ExitCodes.Interrupted;
         }
-        Console.Error.WriteLine($"drcm demo: {result.Problem}");
+        terminal.Error.WriteLine($"drcm demo: {result.Problem}");
         return ExitCodes.Failed;
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status.Findings;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Demo;
 

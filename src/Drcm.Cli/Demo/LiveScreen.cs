@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching.Status;
 using Drcm.StateMachine.State;
 using Spectre.Console;
@@ -8,7 +7,7 @@ using Spectre.Console.Rendering;
 namespace Drcm.Cli.Demo;
 
 /// <summary>A table of resources and nodes that is redrawn, with the messages of the demo below it.</summary>
-internal sealed class LiveScreen : IDemoScreen
+internal sealed class LiveScreen(Terminal terminal) : IDemoScreen
 {
     /// <summary>Messages that are kept: more than any terminal shows.</summary>
     private const int StoryMax = 100;
@@ -23,10 +22,10 @@ internal sealed class LiveScreen : IDemoScreen
     private LiveDisplayContext? _live;
     private TableModel _table = new(["RESOURCE"], []);
 
-    public static async Task<T> RunAsync<T>(Func<IDemoScreen, Task<T>> story)
+    public static async Task<T> RunAsync<T>(Terminal terminal, Func<IDemoScreen, Task<T>> story)
     {
-        var console = Terminal.Draw();
-        var screen = new LiveScreen();
+        var console = terminal.Draw();
+        var screen = new LiveScreen(terminal);
         return await console
             .Live(new Text(""))
             .Overflow(VerticalOverflow.Crop)
@@ -66,7 +65,7 @@ internal sealed class LiveScreen : IDemoScreen
 
     private void Draw()
     {
-        var room = Math.Max(3, Console.WindowHeight - _table.Rows.Count - RowsBesideStory);
+        var room = Math.Max(3, terminal.Window.Height - _table.Rows.Count - RowsBesideStory);
         var rows = new List<IRenderable> { TerminalTable.Render(_table), Text.Empty };
         rows.AddRange(Newest(room));
         _live?.UpdateTarget(new Rows(rows));
@@ -76,7 +75,7 @@ internal sealed class LiveScreen : IDemoScreen
     /// <summary>The newest messages that fit, with the lines that each needs when it is wrapped.</summary>
     private IEnumerable<Text> Newest(int room)
     {
-        var width = Math.Max(20, Console.WindowWidth);
+        var width = Math.Max(20, terminal.Window.Width);
         var from = _story.Count;
         while (from > 0)
         {

@@ -1,6 +1,5 @@
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
-using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Help;
 
@@ -17,7 +16,7 @@ internal sealed class GroupedHelp(params (string Title, string Commands)[] group
     {
         if (parseResult.CommandResult.Command is not RootCommand root)
             return new HelpAction().Invoke(parseResult);
-        parseResult.InvocationConfiguration.Output.Write(Screen.Fit(Of(root)));
+        parseResult.InvocationConfiguration.Output.Write(parseResult.Terminal.Fit(Of(root)));
         return ExitCodes.Success;
     }
 

@@ -31,7 +31,7 @@ internal static class VersionCommand
                 }
                 if (parsed.GetValue(json))
                 {
-                    Console.Out.WriteLine(
+                    parsed.Terminal.Out.WriteLine(
                         JsonSerializer.Serialize(
                             new VersionLine(Own, answer?.Version, answer?.Node),
                             VersionJson.Default.VersionLine
@@ -39,8 +39,10 @@ internal static class VersionCommand
                     );
                     return ExitCodes.Success;
                 }
-                Console.Out.WriteLine($"drcm {Own}");
-                Console.Out.WriteLine(answer is null ? $"drcmd: {why}" : $"drcmd {answer.Version} on {answer.Node}");
+                parsed.Terminal.Out.WriteLine($"drcm {Own}");
+                parsed.Terminal.Out.WriteLine(
+                    answer is null ? $"drcmd: {why}" : $"drcmd {answer.Version} on {answer.Node}"
+                );
                 return ExitCodes.Success;
             }
         );

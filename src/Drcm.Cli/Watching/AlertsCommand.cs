@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Acting;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.Views.Text;
 
@@ -41,10 +40,12 @@ internal static class AlertsCommand
             {
                 var answer = await client.TestAlertsAsync(parsed.GetValue(row), cancellationToken);
                 if (parsed.GetValue(json))
-                    Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+                    parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
                 else
                     foreach (var line in answer.Lines)
-                        (answer.Outcome == CommandOutcome.Committed ? Console.Out : Console.Error).WriteLine(line);
+                        (
+                            answer.Outcome == CommandOutcome.Committed ? parsed.Terminal.Out : parsed.Terminal.Error
+                        ).WriteLine(line);
                 return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
             }
         );
@@ -61,14 +62,14 @@ internal static class AlertsCommand
             {
                 var status = await client.StatusAsync(cancellationToken);
                 if (parsed.GetValue(json))
-                    Console.Out.WriteLine(
+                    parsed.Terminal.Out.WriteLine(
                         JsonSerializer.Serialize(
                             status.Alerts ?? new AlertsStatus([], [], []),
                             ControlJson.Default.AlertsStatus
                         )
                     );
                 else
-                    Console.Out.Write(Screen.Fit(AlertsPage.Of(status)));
+                    parsed.Terminal.Out.Write(parsed.Terminal.Fit(AlertsPage.Of(status)));
                 return ExitCodes.Success;
             }
         );

@@ -1,12 +1,10 @@
-using System.Runtime.InteropServices;
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Watching;
 
 /// <summary><c>drcm log</c>, <c>drcm audit</c> and <c>drcm cron-exec</c> replace themselves with <c>drcmd</c> and the
 /// same arguments, because only that program can read the files of the log's engine and SQLite.</summary>
-internal static partial class LogCommand
+internal static class LogCommand
 {
     public const string Name = "log";
 
@@ -40,9 +38,9 @@ internal static partial class LogCommand
     public static Command CreateCronExec() =>
         new(CronExecName, "run a crontab job only while this node owns the crontab") { Hidden = true };
 
-    /// <summary>Returns only when <c>drcmd</c> could not be started.</summary>
+    /// <summary>Leaves the rest to <c>drcmd</c>.</summary>
     /// <param name="title">Name that process lists show; null: the path of the program.</param>
-    public static int Become(string[] words, string? title = null)
+    public static int Become(Terminal terminal, string[] words, string? title = null)
     {
         string program;
         try
@@ -51,18 +49,11 @@ internal static partial class LogCommand
         }
         catch (FileNotFoundException e)
         {
-            Console.Error.WriteLine($"drcm: {e.Message}");
+            terminal.Error.WriteLine($"drcm: {e.Message}");
             return ExitCodes.Failed;
         }
         // Reports use no function of the terminal, and must leave its keypad as it is. Jobs get their own variables.
-        if (words is [Name or AuditName, ..])
-            _ = SetVariable("TERM", Terminal.TypeWithoutKeypad, overwrites: 1);
-        _ = Execute(program, [title ?? program, .. words, null]);
-        Console.Error.WriteLine(
-            $"drcm: {program} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; "
-                + "check its mode and owner"
-        );
-        return ExitCodes.Failed;
+        return terminal.HandOver(program, [title ?? program, .. words], keepsKeypad: words is [Name or AuditName, ..]);
     }
 
     private static Command With(Command command, ImmutableArray<ToolOption> options)
@@ -75,10 +66,4 @@ internal static partial class LogCommand
         }
         return command;
     }
-
-    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SetVariable(string name, string value, int overwrites);
-
-    [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Execute(string path, string?[] arguments);
 }

@@ -13,12 +13,12 @@ internal static class PingCommand
             {
                 var answer = await client.PingAsync(cancellationToken);
                 if (parsed.GetValue(json))
-                    Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.PingAnswer));
+                    parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.PingAnswer));
                 else
                     foreach (
                         var line in answer.Nodes.SelectMany(n => n.Paths.Select(Line).Prepend(Line(n, answer.Node)))
                     )
-                        Console.Out.WriteLine(line);
+                        parsed.Terminal.Out.WriteLine(line);
                 return answer.Nodes.All(node => node.Answers) ? ExitCodes.Success : ExitCodes.Failed;
             }
         );

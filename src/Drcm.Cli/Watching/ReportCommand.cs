@@ -30,12 +30,15 @@ internal static class ReportCommand
         foreach (var option in passed)
             command.Add(option);
         command.SetBody(parsed =>
-            LogCommand.Become([
-                "report",
-                .. parsed.GetValue(file) is { } path ? [$"--output={path}"] : (string[])[],
-                .. parsed.GetValue(json) ? ["--json"] : (string[])[],
-                .. passed.Where(o => parsed.GetValue(o) is not null).Select(o => $"{o.Name}={parsed.GetValue(o)}"),
-            ])
+            LogCommand.Become(
+                parsed.Terminal,
+                [
+                    "report",
+                    .. parsed.GetValue(file) is { } path ? [$"--output={path}"] : (string[])[],
+                    .. parsed.GetValue(json) ? ["--json"] : (string[])[],
+                    .. passed.Where(o => parsed.GetValue(o) is not null).Select(o => $"{o.Name}={parsed.GetValue(o)}"),
+                ]
+            )
         );
         return command;
     }

@@ -56,7 +56,11 @@ internal static class SimulateCommand
                     parsed.GetValue(config) is { } file
                         ? new Imagined(PredictedView.AfterStart(Definition(file)), RunTimes.None, DateTimeOffset.UtcNow)
                     : parsed.GetValue(state) is { } stored ? Read(stored)
-                    : Warned(await client.StateAsync(cancellationToken), await client.StatusAsync(cancellationToken));
+                    : Warned(
+                        parsed.Terminal,
+                        await client.StateAsync(cancellationToken),
+                        await client.StatusAsync(cancellationToken)
+                    );
                 if (cluster.State.Definition is null)
                     throw new ControlException(
                         "the cluster is not configured yet",
@@ -72,17 +76,17 @@ internal static class SimulateCommand
                         "add --fail, --standby or --each",
                         ExitCodes.Usage
                     );
-                Print(answers, parsed.GetValue(json), parsed.GetValue(each));
+                Print(parsed.Terminal, answers, parsed.GetValue(json), parsed.GetValue(each));
                 return ExitCodes.Success;
             },
             hasConfig: false
         );
     }
 
-    private static Imagined Warned(StateFile state, ClusterStatus status)
+    private static Imagined Warned(Terminal terminal, StateFile state, ClusterStatus status)
     {
         foreach (var doubt in ForecastDoubts.Of(status))
-            Console.Error.WriteLine($"warning: this forecast may be wrong, because {doubt}; see drcm status");
+            terminal.Error.WriteLine($"warning: this forecast may be wrong, because {doubt}; see drcm status");
         return Of(state);
     }
 
@@ -103,21 +107,26 @@ internal static class SimulateCommand
         return [.. asked.Select(a => (a.What, ForecastAnswer.Of(forecast.After(a.Happens))))];
     }
 
-    private static void Print(ImmutableArray<(string What, ForecastAnswer Answer)> answers, bool isJson, bool isShort)
+    private static void Print(
+        Terminal terminal,
+        ImmutableArray<(string What, ForecastAnswer Answer)> answers,
+        bool isJson,
+        bool isShort
+    )
     {
         foreach (var (what, answer) in answers)
         {
             if (isJson)
-                Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
+                terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
             else if (isShort)
-                Console.Out.WriteLine($"{what}: {ForecastPage.Summary(answer)}");
+                terminal.Out.WriteLine($"{what}: {ForecastPage.Summary(answer)}");
             else
             {
-                Console.Out.WriteLine($"== {what}");
+                terminal.Out.WriteLine($"== {what}");
                 foreach (var line in answer.Refused)
-                    Console.Out.WriteLine($"refused: {line}");
-                ForecastPage.Print(answer, Console.Out);
-                Console.Out.WriteLine();
+                    terminal.Out.WriteLine($"refused: {line}");
+                terminal.Out.Write(terminal.Fit(ForecastPage.Of(answer)));
+                terminal.Out.WriteLine();
             }
         }
     }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Text;
 
@@ -22,30 +21,30 @@ internal static class TimingCommand
                 var begin = TimeArgument.Of("--since", parsed.GetValue(since));
                 var answer = await client.TimingAsync(begin, cancellationToken);
                 if (parsed.GetValue(json))
-                    Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.TimingAdvice));
+                    parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.TimingAdvice));
                 else
-                    Print(answer);
+                    Print(parsed.Terminal, answer);
                 return ExitCodes.Success;
             }
         );
     }
 
-    private static void Print(TimingAdvice answer)
+    private static void Print(Terminal terminal, TimingAdvice answer)
     {
-        Screen.Say($"Hours with measurements: {answer.Hours}. Only the longest pause or delay of each hour counts.");
+        terminal.Say($"Hours with measurements: {answer.Hours}. Only the longest pause or delay of each hour counts.");
         if (!answer.Missing.IsEmpty)
-            Screen.Say($"The measurements of {Words.List(answer.Missing)} are missing; see drcm status.");
-        Console.Out.WriteLine();
+            terminal.Say($"The measurements of {Words.List(answer.Missing)} are missing; see drcm status.");
+        terminal.Out.WriteLine();
         if (!answer.Pauses.IsEmpty)
         {
             var pauses = answer.Pauses.Select(p =>
                 (Cell[])[Seconds(p.LengthMs), p.Node, TimeText.Short(p.At, DateTimeOffset.Now), p.SeenBy]
             );
-            Console.Out.WriteLine(PlainTable.Render(new(["PAUSE", "NODE", "TIME", "SEEN BY"], [.. pauses])));
+            terminal.Out.WriteLine(PlainTable.Render(new(["PAUSE", "NODE", "TIME", "SEEN BY"], [.. pauses])));
         }
         string[] headers = ["DEAD AFTER", "SETTING", "TOLERATES", "LOST LEASES", "FALSE DEATHS", ""];
-        Console.Out.WriteLine(PlainTable.Render(new(headers, [.. answer.Settings.Select(Row)])));
-        Screen.Say(answer.Advice);
+        terminal.Out.WriteLine(PlainTable.Render(new(headers, [.. answer.Settings.Select(Row)])));
+        terminal.Say(answer.Advice);
     }
 
     private static Cell[] Row(TimingSetting setting) =>

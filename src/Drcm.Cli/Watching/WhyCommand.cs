@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Text;
 
@@ -33,7 +32,11 @@ internal static class WhyCommand
             async (parsed, client, cancellationToken) =>
             {
                 var (isFirst, isVerbose) = (true, parsed.GetValue(verbose));
-                var names = await client.NamesAsync(isVerbose || parsed.GetValue(json), cancellationToken);
+                var names = await client.NamesAsync(
+                    parsed.Terminal,
+                    isVerbose || parsed.GetValue(json),
+                    cancellationToken
+                );
                 await foreach (
                     var answer in client.WhyAsync(
                         parsed.GetValue(name)!,
@@ -44,11 +47,13 @@ internal static class WhyCommand
                 {
                     if (parsed.GetValue(json))
                     {
-                        Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.Explanation));
+                        parsed.Terminal.Out.WriteLine(
+                            JsonSerializer.Serialize(answer, ControlJson.Default.Explanation)
+                        );
                         continue;
                     }
                     if (!isFirst)
-                        Console.Out.WriteLine();
+                        parsed.Terminal.Out.WriteLine();
                     isFirst = false;
                     var lines = WhyText.Lines(
                         answer,
@@ -57,7 +62,7 @@ internal static class WhyCommand
                         isVerbose
                     );
                     foreach (var line in lines)
-                        Screen.Say(names.In(line));
+                        parsed.Terminal.Say(names.In(line));
                 }
                 return ExitCodes.Success;
             }

@@ -1,5 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -60,7 +61,7 @@ internal sealed class CommandForwarder
         if (command is WishCommand { End: { } end } && end.Refused(_loop.State) is { } refusal)
             return CommandAnswer.Refused(refusal.Code, refusal.Sentence);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(ControlProtocol.CommandTimeout);
+        timeout.CancelAfter(Patience.For(ControlProtocol.CommandTimeout));
         var wasSent = false;
         try
         {
@@ -176,7 +177,7 @@ internal sealed class CommandForwarder
         if (command is not Configure configure)
             return unknown;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(ControlProtocol.CommandTimeout / 2);
+        timeout.CancelAfter(Patience.For(ControlProtocol.CommandTimeout / 2));
         try
         {
             await _log.ReadBarrierAsync(timeout.Token);

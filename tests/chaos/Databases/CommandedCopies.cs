@@ -137,7 +137,7 @@ public static class CommandedCopies
         cluster
             .Daemons[1]
             .Host.RunAsync(
-                ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", .. TestPrograms.CliWords, .. words.Split(' ')],
+                ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, .. words.Split(' ')],
                 cancellationToken
             );
 }

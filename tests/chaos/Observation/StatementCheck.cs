@@ -62,7 +62,7 @@ internal sealed class StatementCheck(ClusterOfHosts cluster, AddressAsker client
             [
                 "env",
                 $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
-                .. TestPrograms.CliWords,
+                TestPrograms.Cli,
                 "audit",
                 option,
                 "--json",

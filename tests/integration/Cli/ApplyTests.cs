@@ -8,12 +8,8 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>What <c>drcm config apply</c> adds to a file and asks before it sends it.</summary>
-[Calm]
-[Collection(Alone.Name)]
 public sealed class ApplyTests : IDisposable
 {
-    private const string Terminal = "/usr/bin/script";
-
     private readonly string _file = Path.GetTempFileName();
 
     public ApplyTests() =>
@@ -62,11 +58,7 @@ public sealed class ApplyTests : IDisposable
             new ConfigPreview([new UseLine("service:web", ["filesystem:a"])], [])
         );
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["config", "apply", _file, "--socket", served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["config", "apply", _file, "--socket", served.Path], Token);
 
         Assert.True(result.Exit == 0, result.Errors);
         Assert.Contains(
@@ -91,11 +83,7 @@ public sealed class ApplyTests : IDisposable
             new ConfigPreview([], [new DroppedLine("group:web", ["n2"], "no node has it at home")])
         );
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["config", "apply", _file, "--socket", served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["config", "apply", _file, "--socket", served.Path], Token);
 
         Assert.True(result.Exit == 0, result.Errors);
         Assert.Contains(
@@ -111,45 +99,39 @@ public sealed class ApplyTests : IDisposable
     [InlineData("Y", true)]
     public async Task Apply_GroupWillRunNowhereOnATerminal_Asks(string answer, bool isApplied)
     {
-        Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");
         await using var served = await ServeAsync(
             new ConfigPreview([], [new DroppedLine("group:web", ["n2"], "no node has it at home")])
         );
 
-        var result = await RunProgram.ToEndAsync(
-            "/bin/sh",
-            [
-                "-c",
-                $"echo {answer} | {Terminal} -qec '{RunProgram.Drcm} config apply {_file} --socket "
-                    + $"{served.Path}' /dev/null",
-            ],
-            Token
+        var result = await RunCommand.ToEndAsync(
+            ["config", "apply", _file, "--socket", served.Path],
+            Token,
+            typed: answer
         );
 
-        Assert.Contains("Type yes to confirm that they are to stop", result.Output, StringComparison.Ordinal);
+        Assert.Contains("Type yes to confirm that they are to stop", result.Errors, StringComparison.Ordinal);
         Assert.Equal(isApplied, served.Source.Commands.Any(c => c.Request.Command == ControlProtocol.ConfigApply));
     }
 
     [Theory]
-    [InlineData("echo no | {0} -qec '{1}' /dev/null", true, false)]
-    [InlineData("echo yes | {0} -qec '{1}' /dev/null", true, true)]
-    [InlineData("echo no | {0} -qec '{1} --yes' /dev/null", false, true)]
-    [InlineData("echo no | {1} 2>&1", false, true)]
-    public async Task Apply_NodesLeave_AsksOnlyAtATerminal(string line, bool asks, bool isApplied)
+    [InlineData("no", "", true, false)]
+    [InlineData("yes", "", true, true)]
+    [InlineData("no", "--yes", false, true)]
+    [InlineData(null, "", false, true)]
+    public async Task Apply_NodesLeave_AsksOnlyAtATerminal(string? typed, string option, bool asks, bool isApplied)
     {
-        Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");
         await using var served = await ServeAsync(new ConfigPreview([], []));
         served.Source.Shown = served.Source.Shown with { Nodes = FakeDaemon.Status.Nodes };
-        var apply = $"{RunProgram.Drcm} config apply {_file} --socket {served.Path}";
+        string[] options = option.Length > 0 ? [option] : [];
 
-        var result = await RunProgram.ToEndAsync(
-            "/bin/sh",
-            ["-c", string.Format(CultureInfo.InvariantCulture, line, Terminal, apply)],
-            Token
+        var result = await RunCommand.ToEndAsync(
+            ["config", "apply", _file, .. options, "--socket", served.Path],
+            Token,
+            typed
         );
 
-        Assert.Contains("use drcm node remove n2", result.Output, StringComparison.Ordinal);
-        Assert.Equal(asks, result.Output.Contains("confirm that n2, n3 leave the cluster", StringComparison.Ordinal));
+        Assert.Contains("use drcm node remove n2", result.Errors, StringComparison.Ordinal);
+        Assert.Equal(asks, result.Errors.Contains("confirm that n2, n3 leave the cluster", StringComparison.Ordinal));
         Assert.Equal(isApplied, served.Source.Commands.Any(c => c.Request.Command == ControlProtocol.ConfigApply));
     }
 

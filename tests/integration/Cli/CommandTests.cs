@@ -7,8 +7,6 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
-[Calm]
-[Collection(Alone.Name)]
 public sealed class CommandTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -105,11 +103,7 @@ public sealed class CommandTests
     {
         await using var served = await ServedSocket.StartAsync();
 
-        var result = await RunProgram.ToEndAsync(
-            "/bin/sh",
-            ["-c", "exec \"$0\" node confirm-down n3 --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["node", "confirm-down", "n3", "--socket", served.Path], Token);
 
         Assert.Equal(2, result.Exit);
         Assert.Contains("give --yes when you have seen that the host is off", result.Errors, StringComparison.Ordinal);
@@ -163,11 +157,7 @@ public sealed class CommandTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Recovery = Possible;
 
-        var result = await RunProgram.ToEndAsync(
-            "/bin/sh",
-            ["-c", "exec \"$0\" cluster recover --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["cluster", "recover", "--socket", served.Path], Token);
 
         Assert.Equal(2, result.Exit);
         Assert.Contains(
@@ -327,6 +317,5 @@ public sealed class CommandTests
             "/var/spool/drcm"
         );
 
-    private static Task<ProgramResult> DrcmAsync(params string[] arguments) =>
-        RunProgram.ToEndAsync(RunProgram.Drcm, arguments, Token);
+    private static Task<ProgramResult> DrcmAsync(params string[] arguments) => RunCommand.ToEndAsync(arguments, Token);
 }

@@ -143,7 +143,7 @@ public sealed class ConfigHistoryTests : IDisposable
     }
 
     private Task<ProgramResult> AskAsync(params string[] words) =>
-        RunProgram.ToEndAsync(RunProgram.Drcm, ["config", .. words, "--config", File], Test);
+        RunCommand.ToEndAsync(["config", .. words, "--config", File], Test);
 
     private sealed record List(Line[] Versions);
 

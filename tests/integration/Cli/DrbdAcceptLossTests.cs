@@ -6,7 +6,6 @@ namespace Drcm.Integration.Tests.Cli;
 
 /// <summary><c>drcm drbd accept-loss</c> asks only on a terminal.</summary>
 [Calm]
-[Collection(Alone.Name)]
 public sealed class DrbdAcceptLossTests
 {
     private const string Terminal = "/usr/bin/script";

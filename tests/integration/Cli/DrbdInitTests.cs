@@ -4,8 +4,6 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary><c>drcm drbd init</c> with two daemons that answer as a test wants.</summary>
-[Calm]
-[Collection(Alone.Name)]
 public sealed class DrbdInitTests
 {
     private static readonly string[] Words = ["drbd", "init", "r0", "--disk", "/dev/vdb,/dev/sdc", "--nodes", "n1,n2"];
@@ -157,11 +155,7 @@ public sealed class DrbdInitTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Disks = Answer;
-        var result = await RunProgram.ToEndAsync(
-            "/bin/sh",
-            ["-c", $"exec \"$0\" {words} --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync([.. words.Split(' '), "--socket", served.Path], Token);
 
         Assert.Equal(2, result.Exit);
         Assert.StartsWith($"drcm: {error}", result.Errors, StringComparison.Ordinal);
@@ -188,6 +182,6 @@ public sealed class DrbdInitTests
                 _steps.Add($"{node} {order.Step}");
             return answer(node, order);
         };
-        return await RunProgram.ToEndAsync(RunProgram.Drcm, [.. Words, option, "--socket", served.Path], Token);
+        return await RunCommand.ToEndAsync([.. Words, option, "--socket", served.Path], Token);
     }
 }

@@ -5,8 +5,6 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>A cm.cfg that does not fit into a request to the daemon.</summary>
-[Calm]
-[Collection(Alone.Name)]
 public sealed class LargeFileTests : IDisposable
 {
     private const string Reason = "the file is too large for drcm config apply";
@@ -31,12 +29,8 @@ public sealed class LargeFileTests : IDisposable
         );
         await using var served = await ServedSocket.StartAsync();
 
-        var check = await RunProgram.ToEndAsync(RunProgram.Drcm, ["config", "check", "--config", file], Test);
-        var apply = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["config", "apply", file, "--socket", served.Path],
-            Test
-        );
+        var check = await RunCommand.ToEndAsync(["config", "check", "--config", file], Test);
+        var apply = await RunCommand.ToEndAsync(["config", "apply", file, "--socket", served.Path], Test);
 
         Assert.Contains($"warning: {Reason}", check.Output, StringComparison.Ordinal);
         Assert.Equal(1, apply.Exit);

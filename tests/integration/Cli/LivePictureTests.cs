@@ -12,54 +12,55 @@ public sealed class LivePictureTests
     [Fact]
     public void Show_OneLineChanged_WritesThatLineAlone()
     {
-        using var terminal = new StringWriter();
+        var terminal = new TextTerminal { Size = Size };
         using var picture = new LivePicture(terminal);
-        picture.Show(_ => new Text("one\ntwo\nthree"), Size);
-        var before = terminal.ToString().Length;
+        picture.Show(_ => new Text("one\ntwo\nthree"));
+        var before = terminal.Output.Length;
 
-        picture.Show(_ => new Text("one\ntwo\nthree"), Size);
-        Assert.Equal(before, terminal.ToString().Length);
-        picture.Show(_ => new Text("one\n2\nthree"), Size);
+        picture.Show(_ => new Text("one\ntwo\nthree"));
+        Assert.Equal(before, terminal.Output.Length);
+        picture.Show(_ => new Text("one\n2\nthree"));
 
-        Assert.Equal("\e[2;1H2\e[0m\e[K", terminal.ToString()[before..]);
+        Assert.Equal("\e[2;1H2\e[0m\e[K", terminal.Output[before..]);
     }
 
     [Fact]
     public void Show_ResizedOrShorter_LeavesNothingBehind()
     {
-        using var terminal = new StringWriter();
+        var terminal = new TextTerminal { Size = Size };
         using var picture = new LivePicture(terminal);
-        picture.Show(_ => new Text("one\ntwo"), Size);
-        var before = terminal.ToString().Length;
+        picture.Show(_ => new Text("one\ntwo"));
+        var before = terminal.Output.Length;
 
-        picture.Show(_ => new Text("one"), Size);
-        Assert.Equal("\e[2;1H\e[0m\e[K", terminal.ToString()[before..]);
-        before = terminal.ToString().Length;
-        picture.Show(_ => new Text("one"), (30, 4));
+        picture.Show(_ => new Text("one"));
+        Assert.Equal("\e[2;1H\e[0m\e[K", terminal.Output[before..]);
+        before = terminal.Output.Length;
+        terminal.Size = (30, 4);
+        picture.Show(_ => new Text("one"));
 
-        Assert.StartsWith("\e[0m\e[2J\e[1;1Hone", terminal.ToString()[before..], StringComparison.Ordinal);
+        Assert.StartsWith("\e[0m\e[2J\e[1;1Hone", terminal.Output[before..], StringComparison.Ordinal);
     }
 
     [Fact]
     public void Show_HigherThanTheTerminal_SaysWhatIsCutOff()
     {
-        using var terminal = new StringWriter();
+        var terminal = new TextTerminal { Size = Size };
         using var picture = new LivePicture(terminal);
 
-        picture.Show(_ => new Text("1\n2\n3\n4\n5\n6"), Size);
+        picture.Show(_ => new Text("1\n2\n3\n4\n5\n6"));
 
-        Assert.Contains("(3 more lines)", terminal.ToString(), StringComparison.Ordinal);
-        Assert.DoesNotContain("\e[5;1H", terminal.ToString(), StringComparison.Ordinal);
+        Assert.Contains("(3 more lines)", terminal.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("\e[5;1H", terminal.Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Dispose_GivesTheTerminalBack()
     {
-        using var terminal = new StringWriter();
+        var terminal = new TextTerminal { Size = Size };
 
         using (new LivePicture(terminal))
-            Assert.Contains("\e[?1049h", terminal.ToString(), StringComparison.Ordinal);
+            Assert.Contains("\e[?1049h", terminal.Output, StringComparison.Ordinal);
 
-        Assert.EndsWith("\e[?25h\e[?1049l", terminal.ToString(), StringComparison.Ordinal);
+        Assert.EndsWith("\e[?25h\e[?1049l", terminal.Output, StringComparison.Ordinal);
     }
 }

@@ -5,7 +5,6 @@ namespace Drcm.Integration.Tests.Cli;
 /// <summary>Output that cannot be written, or that nobody reads any more, and the message for an invalid
 /// number.</summary>
 [Calm]
-[Collection(Alone.Name)]
 public sealed class OutputTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

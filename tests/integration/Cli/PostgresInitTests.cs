@@ -10,8 +10,6 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
-[Calm]
-[Collection(Alone.Name)]
 public sealed class PostgresInitTests
 {
     private static readonly PostgresPlan Possible = new(
@@ -36,8 +34,7 @@ public sealed class PostgresInitTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Postgres = Possible;
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
+        var result = await RunCommand.ToEndAsync(
             ["postgres", "init", "shop", "--dry-run", "--socket", served.Path],
             Token
         );
@@ -59,11 +56,7 @@ public sealed class PostgresInitTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Postgres = Possible;
 
-        var result = await RunProgram.ToEndAsync(
-            "/bin/sh",
-            ["-c", "exec \"$0\" postgres init shop --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["postgres", "init", "shop", "--socket", served.Path], Token);
 
         Assert.Equal(2, result.Exit);
         Assert.Contains("give --yes", result.Errors, StringComparison.Ordinal);
@@ -77,11 +70,7 @@ public sealed class PostgresInitTests
         served.Source.Postgres = Possible with { WhyNot = ["n2 cannot copy the data: it lacks postgis"] };
         served.Source.Answer = CommandAnswer.Refused(RefusalCode.NotYet, "n2 cannot copy the data: it lacks postgis");
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["postgres", "init", "shop", "--socket", served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["postgres", "init", "shop", "--socket", served.Path], Token);
 
         Assert.Equal(1, result.Exit);
         Assert.Equal("drcm: refused: n2 cannot copy the data: it lacks postgis\n", result.Errors);
@@ -96,11 +85,7 @@ public sealed class PostgresInitTests
         served.Source.Coming.Enqueue(WithCopy(40));
         served.Source.Shown = WithCopy(null);
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["postgres", "init", "shop", "--yes", "--socket", served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
 
         Assert.Equal(0, result.Exit);
         Assert.Contains("drcm: warning: n4 HAD A PRIMARY of this database", result.Errors, StringComparison.Ordinal);
@@ -128,11 +113,7 @@ public sealed class PostgresInitTests
             }
         );
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["postgres", "init", "shop", "--yes", "--socket", served.Path],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
 
         Assert.Equal(1, result.Exit);
         Assert.Contains(

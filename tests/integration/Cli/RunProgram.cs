@@ -29,7 +29,7 @@ internal static class RunProgram
 
     /// <summary>Starts drcm with the default for SIGINT, which background jobs of a shell ignore.</summary>
     public static Process StartInterruptible(params string[] arguments) =>
-        Start("env", ["--default-signal=INT", .. TestPrograms.CliWords, .. arguments]);
+        Start("env", ["--default-signal=INT", TestPrograms.Cli, .. arguments]);
 
     /// <summary>Presses Ctrl-C, and waits for the end of the program.</summary>
     public static async Task InterruptAsync(Process program, CancellationToken cancellationToken)
@@ -44,16 +44,14 @@ internal static class RunProgram
         params (string Name, string? Value)[] environment
     )
     {
-        // The drcm of any release gets the priority of the daemons: see TestPrograms.CliWords.
-        var priority = Path.GetFileName(program) == "drcm" ? TestPrograms.Priority : [];
-        string[] words = [.. priority, program, .. arguments];
-        var start = new ProcessStartInfo(words[0], words[1..])
+        var start = new ProcessStartInfo(program, arguments)
         {
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        start.Environment[TestPrograms.PatienceVariable] = $"{TestPrograms.Patience}";
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         var process = Process.Start(start)!;

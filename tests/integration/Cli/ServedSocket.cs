@@ -23,9 +23,9 @@ internal sealed class ServedSocket : IAsyncDisposable
 
     public ControlServer Server { get; private set; }
 
-    public ControlClient Client => new(Path);
+    public ControlClient Client => RunCommand.Connect(Path);
 
-    /// <summary>This server runs in the test process, which the daemons of other tests can starve.</summary>
+    /// <summary>On a busy machine, a client may take long to send its request.</summary>
     private ControlOptions Options => new(Path, "root") { RequestTimeout = TimeSpan.FromMinutes(10) };
 
     public static async Task<ServedSocket> StartAsync(Func<ControlOptions, ControlOptions>? adjust = null)

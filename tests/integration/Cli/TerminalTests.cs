@@ -6,7 +6,6 @@ namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>What a person sees at a terminal with 60 columns.</summary>
 [Calm]
-[Collection(Alone.Name)]
 public sealed class TerminalTests
 {
     private const string Script = "/usr/bin/script";

@@ -12,7 +12,6 @@ using Xunit;
 namespace Drcm.Integration.Tests.Cli;
 
 /// <summary>How long <c>--wait</c> waits, with a daemon that reports one status after the other.</summary>
-[Collection(Alone.Name)]
 public sealed class WaitingTests
 {
     private const string Web = "ip:web@n1";
@@ -345,8 +344,7 @@ public sealed class WaitingTests
     {
         await using var served = await ServedSocket.StartAsync();
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
+        var result = await RunCommand.ToEndAsync(
             ["resource", "clear", Web, "--stopped", "--yes", "--wait", "--socket", served.Path],
             Test
         );
@@ -364,7 +362,13 @@ public sealed class WaitingTests
 
         Assert.Equal(
             7,
-            await waiting.EndAsync(new CommandAnswer(CommandOutcome.Refused, 0, ["no"]), isJson: false, _ => 7, Test)
+            await waiting.EndAsync(
+                new TextTerminal(),
+                new CommandAnswer(CommandOutcome.Refused, 0, ["no"]),
+                isJson: false,
+                _ => 7,
+                Test
+            )
         );
         Assert.Single(served.Source.Coming);
     }

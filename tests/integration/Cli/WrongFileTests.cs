@@ -17,11 +17,7 @@ public sealed class WrongFileTests : IDisposable
     [InlineData("simulate", "--each", "--state")]
     public async Task Command_FileWithoutEnd_IsRefused(params string[] words)
     {
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            [.. words, "/dev/zero"],
-            TestContext.Current.CancellationToken
-        );
+        var result = await RunCommand.ToEndAsync([.. words, "/dev/zero"], TestContext.Current.CancellationToken);
 
         Assert.NotEqual(0, result.Exit);
         Assert.Contains("is larger than", result.Output + result.Errors, StringComparison.Ordinal);
@@ -32,8 +28,7 @@ public sealed class WrongFileTests : IDisposable
     [InlineData("--clutser", "--clutser")]
     public async Task ConfigCheck_TwoFilesOrAnUnknownOption_IsAUsageError(string words, string says)
     {
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
+        var result = await RunCommand.ToEndAsync(
             ["config", "check", .. words.Split(' ')],
             TestContext.Current.CancellationToken
         );
@@ -47,11 +42,7 @@ public sealed class WrongFileTests : IDisposable
     {
         var path = _files.Write("audit.db", new string('x', 4096));
 
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["audit", "--db", path],
-            TestContext.Current.CancellationToken
-        );
+        var result = await RunCommand.ToEndAsync(["audit", "--db", path], TestContext.Current.CancellationToken);
 
         Assert.Equal(1, result.Exit);
         Assert.Contains($"{path} is neither an audit.db nor an archive", result.Errors, StringComparison.Ordinal);
@@ -66,8 +57,7 @@ public sealed class WrongFileTests : IDisposable
     )]
     public async Task Simulate_DamagedState_SaysSoAndDoesNotAdviseToOverwriteIt(string content, string says)
     {
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
+        var result = await RunCommand.ToEndAsync(
             ["simulate", "--each", "--state", _files.Write("state", content)],
             TestContext.Current.CancellationToken
         );

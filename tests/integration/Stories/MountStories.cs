@@ -88,7 +88,7 @@ public sealed class MountStories
         // Because of this directory, drcm assumes that systemd runs.
         var apply =
             $"mkdir -p /run/systemd/system; PATH=/etc/drcm/resources:$PATH DOTNET_ROOT={HostDaemon.DotnetRoot} "
-            + $"{TestPrograms.CliCommand} config apply /etc/drcm/cm.cfg";
+            + $"{TestPrograms.Cli} config apply /etc/drcm/cm.cfg";
 
         var applied = await cluster.Daemons[0].Host.RunAsync(["bash", "-euc", apply], Test);
 

@@ -97,10 +97,7 @@ public sealed class ReadinessStories
         );
 
     private static Task<string> DrcmAsync(TestHost host, string words) =>
-        ShellAsync(
-            host,
-            $"DOTNET_ROOT={HostDaemon.DotnetRoot} {TestPrograms.CliCommand} {words} 2>&1 </dev/null || true"
-        );
+        ShellAsync(host, $"DOTNET_ROOT={HostDaemon.DotnetRoot} {TestPrograms.Cli} {words} 2>&1 </dev/null || true");
 
     private static async Task<string> ShellAsync(TestHost host, string command)
     {

@@ -18,11 +18,11 @@ internal static class AuthCommand
             OfFile(
                 "init",
                 "create a new auth key beside the configuration file",
-                (path, parsed, isJson) => Init(path, parsed.GetValue(force), isJson),
+                (path, parsed, isJson) => Init(parsed.Terminal, path, parsed.GetValue(force), isJson),
                 force
             ),
-            OfFile("show", "print path, mode and fingerprint of the auth key, never the key", (path, _, isJson) =>
-                Show(path, isJson)
+            OfFile("show", "print path, mode and fingerprint of the auth key, never the key", (path, parsed, isJson) =>
+                Show(parsed.Terminal, path, isJson)
             ),
             RotateCommand.Create()
         );
@@ -48,7 +48,7 @@ internal static class AuthCommand
     }
 
     /// <summary>Writes a new key beside the configuration file, with the modes that the daemon demands.</summary>
-    private static int Init(string configPath, bool force, bool asJson)
+    private static int Init(Terminal terminal, string configPath, bool force, bool asJson)
     {
         var path = AuthKeyRules.KeyPathOf(configPath);
         try
@@ -76,7 +76,7 @@ internal static class AuthCommand
             );
         }
         var report = AuthKeyFile.Describe(path, configPath);
-        Console.WriteLine(
+        terminal.Out.WriteLine(
             asJson
                 ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport)
                 : $"{path} written, fingerprint {report.Fingerprint}\nCopy it to every other node: "
@@ -86,7 +86,7 @@ internal static class AuthCommand
     }
 
     /// <summary>Prints where the key is, whether it can be used, and its fingerprint, but never the key.</summary>
-    private static int Show(string configPath, bool asJson)
+    private static int Show(Terminal terminal, string configPath, bool asJson)
     {
         configPath = AuthKeyRules.KeyedBy(configPath, File.Exists);
         var path = AuthKeyRules.KeyPathOf(configPath);
@@ -103,9 +103,9 @@ internal static class AuthCommand
                 ExitCodes.Failed
             );
         }
-        Console.WriteLine(asJson ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport) : Text(report));
+        terminal.Out.WriteLine(asJson ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport) : Text(report));
         foreach (var problem in report.Problems)
-            Console.Error.WriteLine($"drcm: {problem}");
+            terminal.Error.WriteLine($"drcm: {problem}");
         return report.Usable ? ExitCodes.Success : ExitCodes.Failed;
     }
 

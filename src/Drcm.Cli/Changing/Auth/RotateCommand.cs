@@ -34,6 +34,7 @@ internal static class RotateCommand
         return command.Asking(
             async (parsed, client, cancellationToken) =>
                 await RunAsync(
+                    parsed.Terminal,
                     client,
                     TimeSpan.FromSeconds(parsed.GetValue(timeout)),
                     parsed.GetValue(json),
@@ -43,6 +44,7 @@ internal static class RotateCommand
     }
 
     private static async Task<int> RunAsync(
+        Terminal terminal,
         ControlClient client,
         TimeSpan timeout,
         bool asJson,
@@ -54,15 +56,15 @@ internal static class RotateCommand
         var wanted = progress.Fingerprint;
         SortedSet<string> leftOut = new(progress.LeftOut, StringComparer.Ordinal);
         if (!asJson)
-            Console.Out.WriteLine($"new key  SHA256:{wanted}");
+            terminal.Out.WriteLine($"new key  SHA256:{wanted}");
         KeyStep? said = null;
         while (progress.Step != KeyStep.Done)
         {
             if (!asJson && said != progress.Step)
-                Console.Out.WriteLine(Sentence(progress.Step));
+                terminal.Out.WriteLine(Sentence(progress.Step));
             said = progress.Step;
             if (Stopwatch.GetElapsedTime(started) > timeout)
-                return GiveUp(progress, timeout, asJson);
+                return GiveUp(terminal, progress, timeout, asJson);
             await Task.Delay(PollInterval, cancellationToken);
             progress = await ProgressAsync(client, progress, cancellationToken);
             leftOut.UnionWith(progress.LeftOut);
@@ -76,14 +78,14 @@ internal static class RotateCommand
             );
         }
         if (asJson)
-            Console.Out.WriteLine(
+            terminal.Out.WriteLine(
                 JsonSerializer.Serialize(progress with { LeftOut = [.. leftOut] }, ControlJson.Default.KeyProgress)
             );
         else
-            Console.Out.WriteLine("done     the old key is refused");
+            terminal.Out.WriteLine("done     the old key is refused");
         foreach (var node in leftOut)
         {
-            Console.Error.WriteLine(
+            terminal.Error.WriteLine(
                 $"drcm: {node} was down and does not have the new key: copy .auth/authkey to it from a node that is up "
                     + "(scp -p), then start drcmd there"
             );
@@ -108,16 +110,16 @@ internal static class RotateCommand
         }
     }
 
-    private static int GiveUp(KeyProgress progress, TimeSpan timeout, bool asJson)
+    private static int GiveUp(Terminal terminal, KeyProgress progress, TimeSpan timeout, bool asJson)
     {
         if (asJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(progress, ControlJson.Default.KeyProgress));
-        Console.Error.WriteLine(
+            terminal.Out.WriteLine(JsonSerializer.Serialize(progress, ControlJson.Default.KeyProgress));
+        terminal.Error.WriteLine(
             $"drcm: not complete after {timeout.TotalSeconds:0} s; it continues by itself, and drcm auth rotate "
                 + "shows its progress"
         );
         foreach (var waiting in progress.WaitingFor)
-            Console.Error.WriteLine($"drcm: it waits for {waiting}");
+            terminal.Error.WriteLine($"drcm: it waits for {waiting}");
         return ExitCodes.Failed;
     }
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Acting;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Changing.Drills;
@@ -80,25 +79,25 @@ internal sealed class DrillCommand
         var plan = await DrillPlan.MakeAsync(client, options, cancellationToken);
         var report = Planned(options, plan);
         if (report.Outcome == DrillOutcome.Planned && !isJson)
-            DrillPage.PrintPlan(report, options, Console.Out);
+            DrillPage.PrintPlan(parsed.Terminal, report, options, parsed.Terminal.Out);
         if (report.Outcome == DrillOutcome.Planned && !isDry && !parsed.GetValue(_yes))
         {
-            if (!Console.IsInputRedirected && (isJson || Console.IsOutputRedirected))
-                DrillPage.PrintPlan(report, options, Console.Error);
-            plan = await ConfirmAsync(client, options, plan, cancellationToken);
+            if (!parsed.Terminal.IsInputRedirected && (isJson || parsed.Terminal.IsOutputRedirected))
+                DrillPage.PrintPlan(parsed.Terminal, report, options, parsed.Terminal.Error);
+            plan = await ConfirmAsync(parsed.Terminal, client, options, plan, cancellationToken);
             report = Planned(options, plan);
         }
         var mayForce = report.Outcome == DrillOutcome.Refused && plan.Obstacles.IsEmpty;
         if (report.Outcome == DrillOutcome.Planned && !isDry)
-            report = await DrillAsync(client, options, plan, report);
+            report = await DrillAsync(parsed.Terminal, client, options, plan, report);
         if (isJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(report, DrillJson.Default.DrillReport));
+            parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(report, DrillJson.Default.DrillReport));
         if (report.Outcome == DrillOutcome.Refused)
-            DrillPage.PrintRefusal(report, mayForce, Console.Error);
+            DrillPage.PrintRefusal(report, mayForce, parsed.Terminal.Error);
         else if (!isJson && isDry)
-            Console.Out.WriteLine("Nothing has changed.");
+            parsed.Terminal.Out.WriteLine("Nothing has changed.");
         else if (!isJson && report.Away is not null)
-            DrillPage.PrintResult(report, Console.Out);
+            DrillPage.PrintResult(report, parsed.Terminal.Out);
         return report.Outcome switch
         {
             DrillOutcome.Planned or DrillOutcome.Passed => ExitCodes.Success,
@@ -108,6 +107,7 @@ internal sealed class DrillCommand
     }
 
     private static async Task<DrillReport> DrillAsync(
+        Terminal terminal,
         ControlClient client,
         DrillOptions options,
         DrillPlan plan,
@@ -117,7 +117,10 @@ internal sealed class DrillCommand
         using var interruption = new Interruption();
         try
         {
-            return await new Drill(client, options, plan, ErrorOutput.Say).RunAsync(planned, interruption.Token);
+            return await new Drill(client, options, plan, terminal.ComplainIfThere).RunAsync(
+                planned,
+                interruption.Token
+            );
         }
         catch (OperationCanceledException) when (interruption.Token.IsCancellationRequested)
         {
@@ -127,6 +130,7 @@ internal sealed class DrillCommand
 
     /// <returns>The plan after the answer: the operator may have taken a long time.</returns>
     private static async Task<DrillPlan> ConfirmAsync(
+        Terminal terminal,
         ControlClient client,
         DrillOptions options,
         DrillPlan shown,
@@ -134,6 +138,7 @@ internal sealed class DrillCommand
     )
     {
         Confirmation.Ask(
+            terminal,
             Name,
             "This stops real resources.",
             options.Node,

@@ -1,18 +1,17 @@
 using Drcm.Cli.Shell.Forecasts;
-using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Changing.Drills;
 
 /// <summary>Prints the plan and the result of a drill for people.</summary>
 internal static class DrillPage
 {
-    public static void PrintPlan(DrillReport report, DrillOptions options, TextWriter output)
+    public static void PrintPlan(Terminal terminal, DrillReport report, DrillOptions options, TextWriter output)
     {
         output.WriteLine(
             $"The drill puts {report.Node} on standby, and brings everything back after "
                 + $"{Words.Span(options.Hold)} on the backup nodes. Clients are interrupted in both directions."
         );
-        ForecastPage.Print(report.Plan! with { Notes = [] }, output);
+        output.Write(terminal.Fit(ForecastPage.Of(report.Plan! with { Notes = [] })));
         List("--force overrules this:", report.Warnings, output);
         output.WriteLine();
     }

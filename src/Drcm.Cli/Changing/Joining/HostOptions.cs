@@ -33,7 +33,7 @@ internal sealed class HostOptions
     }
 
     public NewHost Host(ParseResult parsed) =>
-        new(Path.GetFullPath(parsed.GetRequiredValue(_config)), parsed.GetValue(_yes));
+        new(parsed.Terminal, Path.GetFullPath(parsed.GetRequiredValue(_config)), parsed.GetValue(_yes));
 
     /// <returns>Its address is empty if none was given.</returns>
     /// <exception cref="ControlException">This host does not have the address, and is no witness.</exception>

@@ -29,8 +29,8 @@ internal static class InitCommand
                     node = node with { Address = OnlyAddress(new LinuxHost()) };
                 if (node.WhyNot() is { } why)
                     throw new ControlException(why, "", ExitCodes.Usage);
-                await BeginAsync(host, node.Id().Value, node.FirstFile(), cancellationToken);
-                Console.Out.WriteLine(
+                await BeginAsync(parsed.Terminal, host, node.Id().Value, node.FirstFile(), cancellationToken);
+                parsed.Terminal.Out.WriteLine(
                     $"""
                     The cluster runs with one node: {node.Id()} at {node.Address}.
                     It does not survive the loss of {node.Id()} yet.
@@ -72,10 +72,16 @@ internal static class InitCommand
             Array.FindAll(all, isBetter) is { Length: > 0 } better ? better : all;
     }
 
-    private static async Task BeginAsync(NewHost host, string name, string text, CancellationToken cancellationToken)
+    private static async Task BeginAsync(
+        Terminal terminal,
+        NewHost host,
+        string name,
+        string text,
+        CancellationToken cancellationToken
+    )
     {
         var file = CmConfigReader.Read(text);
-        var own = new OwnNode(name, file, applied: 0);
+        var own = new OwnNode(terminal, name, file, applied: 0);
         host.Confirm("cluster init", file, []);
         try
         {

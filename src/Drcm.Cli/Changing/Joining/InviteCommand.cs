@@ -23,9 +23,9 @@ internal static class InviteCommand
                 var request = new NodeInviteRequest(now, now + life);
                 var invitation = await client.OneAsync(request, a => a.Invitation, cancellationToken);
                 if (parsed.GetValue(json))
-                    Console.WriteLine(JsonSerializer.Serialize(invitation, ControlJson.Default.Invitation));
+                    parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(invitation, ControlJson.Default.Invitation));
                 else
-                    Print(invitation);
+                    Print(parsed.Terminal, invitation);
                 return ExitCodes.Success;
             }
         );
@@ -38,11 +38,11 @@ internal static class InviteCommand
                 ?? throw new ControlException($"--for {text} is not a duration", "write 90s or 5m", ExitCodes.Usage);
 
     /// <summary>Standard output has only the line, for scripts.</summary>
-    private static void Print(Invitation invitation)
+    private static void Print(Terminal terminal, Invitation invitation)
     {
-        Console.Error.WriteLine("Run this as root on the new host. Add --witness for a node that only votes.\n");
-        Console.Out.WriteLine($"drcm node join {ShellWords.Quoted(invitation.Address)} {invitation.Token}");
-        Console.Error.WriteLine(
+        terminal.Error.WriteLine("Run this as root on the new host. Add --witness for a node that only votes.\n");
+        terminal.Out.WriteLine($"drcm node join {ShellWords.Quoted(invitation.Address)} {invitation.Token}");
+        terminal.Error.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"\nIt works once, until {invitation.Until.ToLocalTime():HH:mm:ss}. "

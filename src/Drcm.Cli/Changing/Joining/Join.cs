@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Drcm.Cli.Configuration;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Protocol.Joining;
@@ -10,7 +9,7 @@ namespace Drcm.Cli.Changing.Joining;
 
 /// <summary>The steps of a join on the new host. The cluster changes last, when the new daemon runs. Until then, this
 /// host alone can undo everything.</summary>
-internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
+internal sealed class Join(Terminal terminal, InvitingNode inviting, NewHost host, NewNode node)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -22,7 +21,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         await host.CheckAsync(cancellationToken);
-        ErrorOutput.Say("Asking the cluster for its configuration...");
+        terminal.ComplainIfThere("Asking the cluster for its configuration...");
         var answer = await inviting.AskAsync(GuestStep.Fetch, node, cancellationToken);
         var (offer, offeredAt) = (answer.Offer ?? throw Refused(answer), Stopwatch.GetTimestamp());
         var file = CmConfigReader.Read(offer.File);
@@ -50,17 +49,17 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         if (Stopwatch.GetElapsedTime(offeredAt).TotalMilliseconds > offer.RemainingMs)
             throw new ControlException("the token has expired meanwhile", "run drcm node invite", ExitCodes.Failed);
 
-        var own = new OwnNode(offer.Node, file, offer.Applied);
+        var own = new OwnNode(terminal, offer.Node, file, offer.Applied);
         var copies = await EnterAsync(offer, own, cancellationToken);
         foreach (var line in copies.Written())
-            Console.Out.WriteLine(line);
+            terminal.Out.WriteLine(line);
         foreach (var line in copies.LeftOut)
-            Console.Error.WriteLine(line);
+            terminal.Error.WriteLine(line);
         own.PrintFindings(host);
-        Console.Out.WriteLine($"{offer.Node} has joined the cluster{(here.IsWitness ? " as a witness" : "")}.");
+        terminal.Out.WriteLine($"{offer.Node} has joined the cluster{(here.IsWitness ? " as a witness" : "")}.");
         if (here is { IsWitness: false, HomeResources: [], Backups: [] } && !file.Definition!.Resources.IsEmpty)
-            Console.Out.WriteLine($"No resource may run on {offer.Node} yet; drcm config edit changes that.");
-        ErrorOutput.Say($"Waiting until {offer.Node} is up{(here.IsVoter ? " and votes" : "")}...");
+            terminal.Out.WriteLine($"No resource may run on {offer.Node} yet; drcm config edit changes that.");
+        terminal.ComplainIfThere($"Waiting until {offer.Node} is up{(here.IsVoter ? " and votes" : "")}...");
         if (!await own.UntilSettledAsync(cancellationToken))
             throw new ControlException($"{offer.Node} does not vote yet", "see drcm status", ExitCodes.Unavailable);
         await own.PrintSurvivalAsync(cancellationToken);
@@ -84,7 +83,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
                 ExitCodes.Unavailable
             );
         }
-        Console.Error.WriteLine($"The {what}, which is long for its timing; {trip.Remedy(timing)}.");
+        terminal.Error.WriteLine($"The {what}, which is long for its timing; {trip.Remedy(timing)}.");
     }
 
     private async Task<FileCopies> EnterAsync(JoinOffer offer, OwnNode own, CancellationToken cancellationToken)
@@ -93,10 +92,10 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         using var hangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         try
         {
-            ErrorOutput.Say("Starting drcm on this host...");
+            terminal.ComplainIfThere("Starting drcm on this host...");
             var copies = host.Start(offer.Node, offer.File, offer.FileMode, offer.Key, offer.Files);
             await own.UntilRunsAsync(host.Service, cancellationToken);
-            ErrorOutput.Say($"Adding {offer.Node} to the cluster...");
+            terminal.ComplainIfThere($"Adding {offer.Node} to the cluster...");
             await AddAsync(own, cancellationToken);
             return new FileCopies([.. offer.LeftOut, .. copies]);
         }
@@ -105,7 +104,7 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
             if (!_mayBeAdded)
                 host.Undo();
             else
-                Console.Error.WriteLine("drcm stays on this host; drcm status shows whether it has joined.");
+                terminal.Error.WriteLine("drcm stays on this host; drcm status shows whether it has joined.");
             throw;
         }
     }

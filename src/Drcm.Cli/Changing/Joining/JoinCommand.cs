@@ -30,9 +30,10 @@ internal static class JoinCommand
             {
                 var inviting = new InvitingNode(
                     EndPointOf(parsed.GetRequiredValue(address)),
-                    TokenOf(parsed.GetRequiredValue(token))
+                    TokenOf(parsed.Terminal, parsed.GetRequiredValue(token))
                 );
                 return new Join(
+                    parsed.Terminal,
                     inviting,
                     options.Host(parsed),
                     options.Node(parsed, parsed.GetValue(witness))
@@ -47,8 +48,8 @@ internal static class JoinCommand
             ? new IPEndPoint(endPoint.Address, endPoint.Port == 0 ? ConfigDefaults.Port : endPoint.Port)
             : throw new ControlException("ADDRESS is not an IP address", Remedy, ExitCodes.Usage);
 
-    private static InvitationToken TokenOf(string text) =>
-        InvitationToken.Read(text == "-" ? ReadToken() : text)
+    private static InvitationToken TokenOf(Terminal terminal, string text) =>
+        InvitationToken.Read(text == "-" ? ReadToken(terminal) : text)
         ?? throw new ControlException(
             $"TOKEN is not the {InvitationToken.Chars} characters of an invitation",
             Remedy,
@@ -56,12 +57,12 @@ internal static class JoinCommand
         );
 
     /// <summary>One line. Reading ends early if that is much too long.</summary>
-    private static string ReadToken()
+    private static string ReadToken(Terminal terminal)
     {
-        if (!Console.IsInputRedirected)
-            Console.Error.Write("Token: ");
+        if (!terminal.IsInputRedirected)
+            terminal.Error.Write("Token: ");
         var line = new StringBuilder();
-        while (line.Length <= 2 * InvitationToken.Chars && Console.In.Read() is >= 0 and not '\n' and var next)
+        while (line.Length <= 2 * InvitationToken.Chars && terminal.In.Read() is >= 0 and not '\n' and var next)
             line.Append((char)next);
         return line.ToString().Trim();
     }

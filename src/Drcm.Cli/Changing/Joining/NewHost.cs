@@ -12,7 +12,7 @@ namespace Drcm.Cli.Changing.Joining;
 /// <summary>This host while it becomes a node: it gets key, files and a daemon, or is left as it was. Its methods throw
 /// <see cref="ControlException"/>.</summary>
 /// <param name="isSure">Nothing is asked.</param>
-internal sealed partial class NewHost(string config, bool isSure)
+internal sealed partial class NewHost(Terminal terminal, string config, bool isSure)
 {
     public const UnixFileMode Readable = AuthKeyRules.FileMode | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
@@ -116,11 +116,19 @@ internal sealed partial class NewHost(string config, bool isSure)
         if (all.Length == 0)
             return;
         var list = $"This replaces on this host:\n{string.Join('\n', all.Select(line => $"  {line}"))}";
-        if (isSure || Console.IsInputRedirected)
-            Console.Error.WriteLine(list);
+        if (isSure || terminal.IsInputRedirected)
+            terminal.Error.WriteLine(list);
         var losesNothing = all.Length == own.Count(line => line is not null);
         if (!isSure)
-            Confirmation.Ask(command, list, "yes", "that", "nothing was changed; to agree, add --yes", losesNothing);
+            Confirmation.Ask(
+                terminal,
+                command,
+                list,
+                "yes",
+                "that",
+                "nothing was changed; to agree, add --yes",
+                losesNothing
+            );
     }
 
     /// <summary>Writes everything, and starts the daemon.</summary>
@@ -169,12 +177,12 @@ internal sealed partial class NewHost(string config, bool isSure)
         try
         {
             _placed.Undo();
-            Console.Error.WriteLine("drcm's files on this host are as they were before.");
+            terminal.Error.WriteLine("drcm's files on this host are as they were before.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ControlException)
         {
-            Console.Error.WriteLine($"drcm: not everything was undone: {e.Message}");
-            Console.Error.WriteLine($"drcm: stop drcm, and look at {Home}, which may have the auth key");
+            terminal.Error.WriteLine($"drcm: not everything was undone: {e.Message}");
+            terminal.Error.WriteLine($"drcm: stop drcm, and look at {Home}, which may have the auth key");
         }
     }
 
@@ -206,11 +214,11 @@ internal sealed partial class NewHost(string config, bool isSure)
 
     private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
 
-    private static void SetAside(string folder)
+    private static void SetAside(Terminal terminal, string folder)
     {
         var kept = PlacedFiles.FreeNameBeside(folder);
         Directory.Move(folder, kept);
-        Console.Error.WriteLine($"{folder} was made meanwhile; it is kept as {kept}.");
+        terminal.Error.WriteLine($"{folder} was made meanwhile; it is kept as {kept}.");
     }
 
     private void WriteKey(byte[]? key)
@@ -251,7 +259,7 @@ internal sealed partial class NewHost(string config, bool isSure)
                     File.Delete(entry);
                 // Somebody else may have used such a common name meanwhile.
                 else if (CopyRecords.Contains(Path.GetFileName(entry)) && Entries(entry) is not [])
-                    SetAside(entry);
+                    SetAside(terminal, entry);
 #pragma warning disable RS0030 // The daemon that this command has started has made it.
                 else
                     Directory.Delete(entry, recursive: true);

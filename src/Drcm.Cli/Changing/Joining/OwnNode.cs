@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Drcm.Cli.Configuration;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
@@ -11,7 +10,7 @@ namespace Drcm.Cli.Changing.Joining;
 
 /// <summary>The node whose daemon has just been started on this host.</summary>
 /// <param name="applied">A log index at which it was not up. The log may mention an earlier host of this name.</param>
-internal sealed class OwnNode(string name, CmConfigFile file, long applied)
+internal sealed class OwnNode(Terminal terminal, string name, CmConfigFile file, long applied)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
 
@@ -57,9 +56,9 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
     public void PrintFindings(NewHost host)
     {
         foreach (var finding in HostCheck.Check(file, host.Config, new NodeId(name), new LinuxHost()))
-            Console.Error.WriteLine(finding.Render(host.Config));
+            terminal.Error.WriteLine(finding.Render(host.Config));
         if (host.Service.Advice is { } advice)
-            Console.Error.WriteLine(advice);
+            terminal.Error.WriteLine(advice);
     }
 
     /// <summary>The file says that only of a cluster whose voters are all there.</summary>
@@ -91,13 +90,13 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
         if (survival.HelpsMost.Length > 0)
             Print("What helps most:", [survival.HelpsMost]);
 
-        static void Print(string heading, ImmutableArray<string> clauses)
+        void Print(string heading, ImmutableArray<string> clauses)
         {
             if (clauses.IsEmpty)
                 return;
-            Console.Out.WriteLine(heading);
+            terminal.Out.WriteLine(heading);
             foreach (var clause in clauses)
-                Console.Out.Write($"  - {Paragraphs.Wrap(clause, 4).TrimStart()}");
+                terminal.Out.Write($"  - {terminal.Paragraphs(clause, 4).TrimStart()}");
         }
     }
 

@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Cli.Configuration.Agents;
@@ -10,13 +9,13 @@ internal static class AgentPage
 
     private static readonly string[] Actions = ["start", "stop", "monitor"];
 
-    public static string Of(OcfAgent agent, OcfMetadata metadata)
+    public static string Of(Terminal terminal, OcfAgent agent, OcfMetadata metadata)
     {
-        var page = new StringBuilder($"{Paint.Bold(agent.ToString())}: {metadata.Short}\n");
+        var page = new StringBuilder($"{terminal.Bold(agent.ToString())}: {metadata.Short}\n");
         if (metadata.NeedsPromotion(agent.Type))
-            page.Append('\n').Append(Paragraphs.Wrap($"Not supported: {OcfCheck.NeedsPromotion(agent)}.", 0));
-        page.Append('\n').Append(Paragraphs.Wrap(metadata.Long, 0));
-        page.Append($"\n{Paint.Bold("Parameters")}\n");
+            page.Append('\n').Append(terminal.Paragraphs($"Not supported: {OcfCheck.NeedsPromotion(agent)}.", 0));
+        page.Append('\n').Append(terminal.Paragraphs(metadata.Long, 0));
+        page.Append($"\n{terminal.Bold("Parameters")}\n");
         // Required parameters come first.
         foreach (var parameter in metadata.Parameters.OrderBy(p => !p.IsRequired))
         {
@@ -24,8 +23,8 @@ internal static class AgentPage
                 parameter.IsRequired ? "required"
                 : parameter.Default.Length > 0 ? $"default {parameter.Default}"
                 : "optional";
-            page.Append($"\n  {Paint.Bold(parameter.Name)} ({parameter.Type}, {facts})\n")
-                .Append(Paragraphs.Wrap(parameter.Long.Length > 0 ? parameter.Long : parameter.Short, Indent));
+            page.Append($"\n  {terminal.Bold(parameter.Name)} ({parameter.Type}, {facts})\n")
+                .Append(terminal.Paragraphs(parameter.Long.Length > 0 ? parameter.Long : parameter.Short, Indent));
         }
         var advised = Actions
             .Select(a => (Action: a, Time: metadata.TimeoutOf(a)))
@@ -33,7 +32,7 @@ internal static class AgentPage
             .Select(a => $"{a.Action} {a.Time!.Value.TotalSeconds:0.#} s")
             .ToArray();
         if (advised.Length > 0)
-            page.Append($"\n{Paint.Bold("Timeouts")} {string.Join(", ", advised)}\n");
+            page.Append($"\n{terminal.Bold("Timeouts")} {string.Join(", ", advised)}\n");
         return page.ToString();
     }
 }

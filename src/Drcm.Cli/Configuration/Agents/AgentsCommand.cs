@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Cli.Configuration.Agents;
@@ -26,7 +25,7 @@ internal static class AgentsCommand
         };
         var json = CommonOptions.Json();
         var command = new Command("list", "installed agents, each with what it manages") { provider, json };
-        command.SetBody(parsed => PrintList(parsed.GetValue(provider), parsed.GetValue(json)));
+        command.SetBody(parsed => PrintList(parsed.Terminal, parsed.GetValue(provider), parsed.GetValue(json)));
         return command;
     }
 
@@ -42,11 +41,11 @@ internal static class AgentsCommand
             name,
             json,
         };
-        command.SetBody(parsed => PrintOne(parsed.GetRequiredValue(name), parsed.GetValue(json)));
+        command.SetBody(parsed => PrintOne(parsed.Terminal, parsed.GetRequiredValue(name), parsed.GetValue(json)));
         return command;
     }
 
-    private static int PrintList(string? provider, bool asJson)
+    private static int PrintList(Terminal terminal, string? provider, bool asJson)
     {
         var host = new LinuxHost();
         ImmutableArray<AgentLine> agents =
@@ -71,9 +70,9 @@ internal static class AgentsCommand
                 ExitCodes.Failed
             );
         if (asJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(new AgentList(agents), AgentsJson.Default.AgentList));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(new AgentList(agents), AgentsJson.Default.AgentList));
         else
-            Console.Out.Write(
+            terminal.Out.Write(
                 PlainTable.Render(
                     new TableModel(
                         ["AGENT", "MANAGES"],
@@ -94,7 +93,7 @@ internal static class AgentsCommand
         return ExitCodes.Success;
     }
 
-    private static int PrintOne(string name, bool asJson)
+    private static int PrintOne(Terminal terminal, string name, bool asJson)
     {
         var host = new LinuxHost();
         var agent = OcfAgent.Of(OcfAgent.IsMeantBy(name) ? name : $"ocf:heartbeat:{name}");
@@ -115,11 +114,11 @@ internal static class AgentsCommand
                 ExitCodes.Failed
             );
         if (asJson)
-            Console.Out.WriteLine(
+            terminal.Out.WriteLine(
                 JsonSerializer.Serialize(AgentReport.Of(agent, metadata), AgentsJson.Default.AgentReport)
             );
         else
-            Console.Out.Write(AgentPage.Of(agent, metadata));
+            terminal.Out.Write(AgentPage.Of(terminal, agent, metadata));
         return ExitCodes.Success;
     }
 

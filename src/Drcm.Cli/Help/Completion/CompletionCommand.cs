@@ -31,9 +31,9 @@ internal static class CompletionCommand
     private static Command Shell(string name, string description, Func<string> script)
     {
         var command = new Command(name, description);
-        command.SetAction(_ =>
+        command.SetAction(parsed =>
         {
-            Console.Out.Write(script());
+            parsed.Terminal.Out.Write(script());
             return ExitCodes.Success;
         });
         return command;
@@ -42,10 +42,10 @@ internal static class CompletionCommand
     private static Command Agents()
     {
         var command = new Command("agents", "OCF agents of this host, one on a line") { Hidden = true };
-        command.SetAction(_ =>
+        command.SetAction(parsed =>
         {
             foreach (var agent in AgentsCommand.Installed(new LinuxHost(), provider: null))
-                Console.Out.WriteLine(agent);
+                parsed.Terminal.Out.WriteLine(agent);
             return ExitCodes.Success;
         });
         return command;
@@ -65,7 +65,7 @@ internal static class CompletionCommand
             if (file.Definition is not { } cluster)
                 return ExitCodes.Failed;
             foreach (var line in names(cluster))
-                Console.Out.WriteLine(line);
+                parsed.Terminal.Out.WriteLine(line);
             return ExitCodes.Success;
         });
         return command;

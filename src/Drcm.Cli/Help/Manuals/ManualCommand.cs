@@ -16,9 +16,9 @@ internal static class ManualCommand
     private static Command Page(string name, Func<string> text)
     {
         var command = new Command(name);
-        command.SetAction(_ =>
+        command.SetAction(parsed =>
         {
-            Console.Out.Write(text());
+            parsed.Terminal.Out.Write(text());
             return ExitCodes.Success;
         });
         return command;

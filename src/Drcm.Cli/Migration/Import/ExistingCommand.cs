@@ -27,11 +27,13 @@ internal static class ExistingCommand
             directory,
             json,
         };
-        command.SetBody(parsed => Run(Path.GetFullPath(parsed.GetRequiredValue(directory)), parsed.GetValue(json)));
+        command.SetBody(parsed =>
+            Run(parsed.Terminal, Path.GetFullPath(parsed.GetRequiredValue(directory)), parsed.GetValue(json))
+        );
         return command;
     }
 
-    private static int Run(string directory, bool asJson)
+    private static int Run(Terminal terminal, string directory, bool asJson)
     {
         var path = $"{directory}/cm.cfg";
         if (!ConfigFiles.TryRead(path, out var file, out var problem))
@@ -52,16 +54,16 @@ internal static class ExistingCommand
         );
         if (asJson)
         {
-            Console.Out.WriteLine(JsonSerializer.Serialize(report, ImportJson.Default.ExistingReport));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(report, ImportJson.Default.ExistingReport));
         }
         else
         {
             foreach (var line in report.Keeps)
-                Console.Out.WriteLine($"as before: {line}");
+                terminal.Out.WriteLine($"as before: {line}");
             foreach (var line in report.Changes)
-                Console.Out.WriteLine($"changes: {line}");
+                terminal.Out.WriteLine($"changes: {line}");
             foreach (var finding in report.Findings)
-                Console.Out.WriteLine(finding);
+                terminal.Out.WriteLine(finding);
         }
         return !report.Ok ? ExitCodes.Failed
             : findings.Count > 0 ? ExitCodes.Usage

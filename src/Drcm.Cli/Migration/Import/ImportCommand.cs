@@ -245,7 +245,7 @@ internal static class ImportCommand
         command.SetBody(parsed =>
         {
             var (cluster, origin) = import(parsed, parsed.GetRequiredValue(hosts));
-            return Finish(cluster, origin, parsed.GetValue(output), parsed.GetValue(json));
+            return Finish(parsed.Terminal, cluster, origin, parsed.GetValue(output), parsed.GetValue(json));
         });
         return command;
     }
@@ -259,7 +259,7 @@ internal static class ImportCommand
     /// <summary>Writes the new cm.cfg to standard output or to <paramref name="output"/>, and the report about it to
     /// standard error.</summary>
     /// <returns>0: nothing is left to do by hand; 2: something is.</returns>
-    private static int Finish(ImportedCluster cluster, string origin, string? output, bool asJson)
+    private static int Finish(Terminal terminal, ImportedCluster cluster, string origin, string? output, bool asJson)
     {
         var text = cluster.Render(origin);
         var findings = CmConfigReader.Read(text).Diagnostics;
@@ -275,18 +275,18 @@ internal static class ImportCommand
                 [.. cluster.Left],
                 [.. findings.Select(d => d.Render(name))]
             );
-            Console.Out.WriteLine(JsonSerializer.Serialize(report, ImportJson.Default.ImportReport));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(report, ImportJson.Default.ImportReport));
         }
         else
         {
             if (output is null)
-                Console.Out.Write(text);
+                terminal.Out.Write(text);
             foreach (var line in cluster.Carried)
-                Console.Error.WriteLine($"carried over: {line}");
+                terminal.Error.WriteLine($"carried over: {line}");
             foreach (var line in cluster.Left)
-                Console.Error.WriteLine($"left to you: {line}");
+                terminal.Error.WriteLine($"left to you: {line}");
             foreach (var finding in findings)
-                Console.Error.WriteLine(finding.Render(name));
+                terminal.Error.WriteLine(finding.Render(name));
         }
         return cluster.Left.Count == 0 && findings.IsEmpty ? ExitCodes.Success : ExitCodes.Usage;
     }

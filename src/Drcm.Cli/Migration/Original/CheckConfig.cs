@@ -10,18 +10,18 @@ namespace Drcm.Cli.Migration.Original;
 internal static class CheckConfig
 {
     /// <returns>0: the file is good, perhaps with warnings, or a default file was written; 1: it has errors.</returns>
-    public static int Run(string path)
+    public static int Run(Terminal terminal, string path)
     {
         if (!File.Exists(path) && !Directory.Exists(path))
-            return WriteDefault(path);
+            return WriteDefault(terminal, path);
         if (!ConfigFiles.TryText(path, out var text, out var problem))
         {
-            Console.Error.WriteLine($"{ServerProgram.Name}: ERROR - {problem}");
+            terminal.Error.WriteLine($"{ServerProgram.Name}: ERROR - {problem}");
             return ExitCodes.Failed;
         }
         var (host, read) = (new LinuxHost(), CmConfigReader.Read(text));
         var (lines, isGood) = Lines(path, text, read, host, HostCheck.Check(read, path, node: null, host));
-        Console.Out.Write(lines);
+        terminal.Out.Write(lines);
         return isGood ? ExitCodes.Success : ExitCodes.Failed;
     }
 
@@ -77,7 +77,7 @@ internal static class CheckConfig
         return string.Concat(lines.Select(l => $"{stamp}{l}\n"));
     }
 
-    private static int WriteDefault(string path)
+    private static int WriteDefault(Terminal terminal, string path)
     {
         try
         {
@@ -85,10 +85,10 @@ internal static class CheckConfig
             {
                 file.Write(System.Text.Encoding.UTF8.GetBytes(ConfigTemplate.Text));
             }
-            Console.Out.WriteLine(
+            terminal.Out.WriteLine(
                 $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: Building default config file {path}"
             );
-            Console.Out.WriteLine(
+            terminal.Out.WriteLine(
                 $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: INFO - edit it, then check it "
                     + "with the same command"
             );
@@ -96,7 +96,7 @@ internal static class CheckConfig
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine(
+            terminal.Error.WriteLine(
                 $"{ServerProgram.Name}: ERROR - {path} does not exist and cannot be written: {e.Message}; "
                     + "make its directory, or name another with --config-file"
             );

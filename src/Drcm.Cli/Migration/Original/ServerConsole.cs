@@ -1,10 +1,8 @@
-using Drcm.Cli.Shell.Output;
-
 namespace Drcm.Cli.Migration.Original;
 
 /// <summary>The console of <c>drcm_server --client</c>: a prompt and a history on a terminal, one command a line from a
 /// pipe.</summary>
-internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
+internal sealed class ServerConsole(Terminal terminal, ClientCommands commands)
 {
     private readonly LineBuffer _line = new();
 
@@ -20,7 +18,7 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
             if (command.Length == 0)
                 continue;
             code = await RunAsync(command, cancellationToken);
-            await output.FlushAsync(cancellationToken);
+            await terminal.Out.FlushAsync(cancellationToken);
         }
         return code;
     }
@@ -29,7 +27,7 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
     {
         if (command == "help")
         {
-            await output.WriteAsync(ServerTexts.ConsoleHelp);
+            await terminal.Out.WriteAsync(ServerTexts.ConsoleHelp);
             return ExitCodes.Success;
         }
         try
@@ -38,7 +36,7 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
         }
         catch (ControlException e)
         {
-            await Console.Error.WriteLineAsync($"{ServerProgram.Name}: {e.Text}");
+            await terminal.Error.WriteLineAsync($"{ServerProgram.Name}: {e.Text}");
             return e.Code;
         }
     }
@@ -46,20 +44,20 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
     /// <returns>Null: the input has ended.</returns>
     private string? Read()
     {
-        if (Console.IsInputRedirected || !Terminal.IsPerson)
-            return Console.In.ReadLine();
+        if (terminal.IsInputRedirected || !terminal.IsPerson)
+            return terminal.In.ReadLine();
         Draw();
         while (true)
         {
-            var key = Console.ReadKey(intercept: true);
+            var key = terminal.ReadKey();
             if (key is { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control } && _line.Text.Length == 0)
             {
-                output.Write('\n');
+                terminal.Out.Write('\n');
                 return null;
             }
             if (_line.Press(key) is { } line)
             {
-                output.Write('\n');
+                terminal.Out.Write('\n');
                 return line;
             }
             Draw();
@@ -69,7 +67,7 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
     private void Draw()
     {
         var back = _line.Text.Length - _line.Cursor;
-        output.Write($"\r\u001b[K{ServerTexts.Prompt}{_line.Text}{(back > 0 ? $"\u001b[{back}D" : "")}");
-        output.Flush();
+        terminal.Out.Write($"\r\u001b[K{ServerTexts.Prompt}{_line.Text}{(back > 0 ? $"\u001b[{back}D" : "")}");
+        terminal.Out.Flush();
     }
 }

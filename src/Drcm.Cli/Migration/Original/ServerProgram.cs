@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Drcm.Cli.Help;
 using Drcm.Cli.Watching;
 
@@ -17,7 +18,7 @@ internal static class ServerProgram
     /// installed.</summary>
     public static bool IsCalled => Path.GetFileName(CalledName()) == Name;
 
-    public static async Task<int> RunAsync(string[] words)
+    public static async Task<int> RunAsync(string[] words, Terminal terminal)
     {
         ServerArguments arguments;
         try
@@ -26,44 +27,51 @@ internal static class ServerProgram
         }
         catch (FormatException e)
         {
-            Console.Error.WriteLine($"{Name}: {e.Message}; {Name} --help lists the options");
+            terminal.Error.WriteLine($"{Name}: {e.Message}; {Name} --help lists the options");
             return ExitCodes.Failed;
         }
         if (arguments.WantsHelp)
         {
-            Console.Out.Write(ServerTexts.Help);
+            terminal.Out.Write(ServerTexts.Help);
             return ExitCodes.Success;
         }
         if (arguments.WantsVersion)
         {
-            Console.Out.Write(ServerTexts.Version(VersionCommand.Own));
+            terminal.Out.Write(ServerTexts.Version(VersionCommand.Own));
             return ExitCodes.Success;
         }
         if (arguments.ChecksConfig)
-            return CheckConfig.Run(arguments.ConfigFile);
+            return CheckConfig.Run(terminal, arguments.ConfigFile);
         if (!arguments.IsClient && arguments.Command is null)
-            return LogCommand.Become([.. arguments.DaemonWords], DaemonTitle);
+            return LogCommand.Become(terminal, [.. arguments.DaemonWords], DaemonTitle);
         using var interrupt = new CancellationTokenSource();
-        Console.CancelKeyPress += (_, e) =>
+        using var ctrlC = PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt);
+        using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Interrupt);
+        return await ClientAsync(terminal, arguments, interrupt.Token);
+
+        void Interrupt(PosixSignalContext signal)
         {
-            e.Cancel = true;
+            signal.Cancel = true;
             interrupt.Cancel();
-        };
-        return await ClientAsync(arguments, interrupt.Token);
+        }
     }
 
-    private static async Task<int> ClientAsync(ServerArguments arguments, CancellationToken cancellationToken)
+    private static async Task<int> ClientAsync(
+        Terminal terminal,
+        ServerArguments arguments,
+        CancellationToken cancellationToken
+    )
     {
-        var commands = new ClientCommands(arguments, Console.Out, Console.Error);
+        var commands = new ClientCommands(arguments, terminal.Out, terminal.Error);
         try
         {
             return arguments.Command is { } command
                 ? await commands.RunAsync(command, cancellationToken)
-                : await new ServerConsole(commands, Console.Out).RunAsync(cancellationToken);
+                : await new ServerConsole(terminal, commands).RunAsync(cancellationToken);
         }
         catch (ControlException e)
         {
-            await Console.Error.WriteLineAsync($"{Name}: {e.Text}");
+            await terminal.Error.WriteLineAsync($"{Name}: {e.Text}");
             return e.Code;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -74,7 +74,7 @@ internal static class ListCommands
                 await foreach (var answer in client.AllAsync(requestOf(request), cancellationToken))
                 {
                     if (answer.Grant is { } grant)
-                        Print(grant);
+                        Print(parsed.Terminal, grant);
                 }
                 return ExitCodes.Success;
             }
@@ -84,18 +84,18 @@ internal static class ListCommands
     /// <summary>Prints the answer. <c>side</c> is this node and <c>active</c> the active one, as "primary" or "backup".
     /// rsync has to hold both lock files. <c>aside</c> is the folder on the other node that keeps replaced files, and
     /// <c>aside_room</c> is its free space in bytes.</summary>
-    private static void Print(SyncGrant grant)
+    private static void Print(Terminal terminal, SyncGrant grant)
     {
-        Console.Out.WriteLine($"side={grant.Side}");
-        Console.Out.WriteLine($"active={grant.Active}");
-        Console.Out.WriteLine($"may_push={(grant.MayPush ? "yes" : "no")}");
-        Console.Out.WriteLine($"why_not={grant.WhyNot}");
-        Console.Out.WriteLine($"token={grant.Token.ToString(CultureInfo.InvariantCulture)}");
-        Console.Out.WriteLine($"peer_lock={grant.PeerLock}");
-        Console.Out.WriteLine($"own_lock={grant.OwnLock}");
-        Console.Out.WriteLine($"aside={grant.Aside}");
-        Console.Out.WriteLine($"aside_room={grant.AsideRoom?.ToString(CultureInfo.InvariantCulture)}");
+        terminal.Out.WriteLine($"side={grant.Side}");
+        terminal.Out.WriteLine($"active={grant.Active}");
+        terminal.Out.WriteLine($"may_push={(grant.MayPush ? "yes" : "no")}");
+        terminal.Out.WriteLine($"why_not={grant.WhyNot}");
+        terminal.Out.WriteLine($"token={grant.Token.ToString(CultureInfo.InvariantCulture)}");
+        terminal.Out.WriteLine($"peer_lock={grant.PeerLock}");
+        terminal.Out.WriteLine($"own_lock={grant.OwnLock}");
+        terminal.Out.WriteLine($"aside={grant.Aside}");
+        terminal.Out.WriteLine($"aside_room={grant.AsideRoom?.ToString(CultureInfo.InvariantCulture)}");
         if (grant.IsOneFilesystem)
-            Console.Out.WriteLine("one_filesystem=yes");
+            terminal.Out.WriteLine("one_filesystem=yes");
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.Directories;
@@ -62,11 +61,11 @@ internal static class SyncCommand
                 }
                 if (parsed.GetValue(json))
                     foreach (var line in lines)
-                        Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SyncLine));
+                        parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SyncLine));
                 else if (lines.Count == 0)
-                    Console.Out.WriteLine("There are no rows in [CM_REPLICATION].");
+                    parsed.Terminal.Out.WriteLine("There are no rows in [CM_REPLICATION].");
                 else
-                    Console.Out.Write(PlainTable.Render(Table(lines)));
+                    parsed.Terminal.Out.Write(PlainTable.Render(Table(lines)));
                 // "ended" is no success: the push was cut short, for example because the node lost the resource. The
                 // other results are "complete", "never" (no push yet) and "idle" (this node does not push now).
                 return lines.Any(l => l.Result is "failed" or "refused" or "ended")

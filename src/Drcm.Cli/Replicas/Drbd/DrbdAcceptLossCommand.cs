@@ -20,20 +20,21 @@ internal static class DrbdAcceptLossCommand
             {
                 var request = new DiskAcceptLossRequest(parsed.GetRequiredValue(disk), parsed.GetRequiredValue(node));
                 // Scripts written for earlier releases call the command without --yes.
-                if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run") && !Console.IsInputRedirected)
-                    Ask(await client.ForecastAsync(request, cancellationToken));
+                if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run") && !parsed.Terminal.IsInputRedirected)
+                    Ask(parsed.Terminal, await client.ForecastAsync(request, cancellationToken));
                 return request;
             }
         );
     }
 
     /// <exception cref="ControlException">The user did not confirm.</exception>
-    private static void Ask(ForecastAnswer answer)
+    private static void Ask(Terminal terminal, ForecastAnswer answer)
     {
         // The forecast is a dry run. If it is refused, the real request follows without a question.
         if (!answer.Refused.IsEmpty)
             return;
         Confirmation.Ask(
+            terminal,
             "drbd accept-loss",
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the other host returns with its disk, "
                 + "the copies are in a split brain.",

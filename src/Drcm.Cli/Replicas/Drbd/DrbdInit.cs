@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 using Drcm.StateMachine.Views.Status.Findings;
 
@@ -6,7 +5,7 @@ namespace Drcm.Cli.Replicas.Drbd;
 
 /// <summary>One run of <c>drcm drbd init</c>. The daemons of both nodes check their disks and create the DRBD resource.
 /// Then the first node makes the file system, and DRBD synchronises the second node.</summary>
-internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWriter output)
+internal sealed class DrbdInit(Terminal terminal, ControlClient client, DrbdSetup requested)
 {
     /// <summary>How often a request is sent to a node that does not answer, before the command fails.</summary>
     private const int AttemptsMax = 12;
@@ -51,7 +50,7 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWr
     public async Task RunAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
         var (first, second) = (setup.Hosts[0].Node, setup.Hosts[1].Node);
-        output.WriteLine($"{first} and {second} create {setup.Name}.");
+        terminal.Out.WriteLine($"{first} and {second} create {setup.Name}.");
         await RunOrUndoAsync(
             () =>
                 Task.WhenAll(
@@ -59,13 +58,13 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWr
                 ),
             setup
         );
-        output.WriteLine($"{first} makes an {setup.Type} file system on it.");
+        terminal.Out.WriteLine($"{first} makes an {setup.Type} file system on it.");
         await RunOrUndoAsync(() => CompleteStepAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
-        output.WriteLine($"DRBD copies the disk to {second}. Ctrl+C ends only this display.");
+        terminal.Out.WriteLine($"DRBD copies the disk to {second}. Ctrl+C ends only this display.");
         await ShowProgressAsync(second, setup, cancellationToken);
-        output.WriteLine($"{setup.Name} is the same on {first} and {second}.");
+        terminal.Out.WriteLine($"{setup.Name} is the same on {first} and {second}.");
         if ((await client.StatusAsync(cancellationToken)).Disks.All(d => d.Disk != setup.Name))
-            output.WriteLine(ConfigurationHint(setup));
+            terminal.Out.WriteLine(ConfigurationHint(setup));
     }
 
     private static IEnumerable<string> PlanLines(DrbdSetup setup, DiskHost[] hosts)
@@ -143,12 +142,12 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup requested, TextWr
         DiskHost answer;
         while ((answer = await SendStepAsync(node, DiskStep.Progress, setup, cancellationToken)) is { IsDone: false })
         {
-            if (!Console.IsOutputRedirected)
-                output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
+            if (!terminal.IsOutputRedirected)
+                terminal.Out.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
             await Task.Delay(PollInterval, cancellationToken);
         }
-        if (!Console.IsOutputRedirected)
-            output.Write("\r\e[K");
+        if (!terminal.IsOutputRedirected)
+            terminal.Out.Write("\r\e[K");
         if (answer.Problem.Length == 0)
             return;
         throw new ControlException(

@@ -45,16 +45,17 @@ internal static class DrbdInitCommand
                     parsed.GetValue(nodes) ?? "",
                     parsed.GetRequiredValue(type)
                 );
-                var work = new DrbdInit(client, asked, Console.Out);
+                var work = new DrbdInit(parsed.Terminal, client, asked);
                 var (setup, lines) = await work.PlanAsync(cancellationToken);
                 if (parsed.GetValue(dryRun))
                 {
                     foreach (var line in lines)
-                        Console.Out.WriteLine(line);
+                        parsed.Terminal.Out.WriteLine(line);
                     return ExitCodes.Success;
                 }
                 if (!parsed.GetValue(yes))
                     Confirmation.Ask(
+                        parsed.Terminal,
                         "drbd init",
                         string.Join('\n', lines),
                         ConfirmationWord,

@@ -21,7 +21,7 @@ internal static class FencePeerCommand
         {
             Hidden = true,
         }.Asking(
-            async (_, client, cancellationToken) =>
+            async (parsed, client, cancellationToken) =>
             {
                 var (disk, peer) = (
                     Environment.GetEnvironmentVariable("DRBD_RESOURCE"),
@@ -41,7 +41,7 @@ internal static class FencePeerCommand
                         return Outdated;
                     var why = string.Join("; ", answer.Lines);
                     if (why != printed)
-                        PrintError($"drcm: {disk}: {why}");
+                        PrintError(parsed.Terminal, $"drcm: {disk}: {why}");
                     if (answer.Refusal == RefusalCodes.Word(RefusalCode.CannotRun))
                         return ExitCodes.Failed;
                     printed = why;
@@ -68,11 +68,11 @@ internal static class FencePeerCommand
     }
 
     /// <summary>Prints to standard error. A failed write must not end the handler.</summary>
-    private static void PrintError(string why)
+    private static void PrintError(Terminal terminal, string why)
     {
         try
         {
-            Console.Error.WriteLine(why);
+            terminal.Error.WriteLine(why);
         }
         catch (IOException)
         {

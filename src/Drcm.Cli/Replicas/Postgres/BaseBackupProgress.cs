@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Views.Protocol.Postgres;
 
@@ -10,7 +9,7 @@ namespace Drcm.Cli.Replicas.Postgres;
 /// <remarks><c>IsAwaited</c> marks a synchronous replica; a remote replica never becomes one. A neighbour is a replica
 /// at the primary's site, for which commits wait only in place of those at other sites. <c>Copied</c> is the percentage
 /// of a running base backup. The cluster withdraws the initialisation if the first primary fails.</remarks>
-internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan, TextWriter output)
+internal sealed class BaseBackupProgress(Terminal terminal, ControlClient client, PostgresPlan plan)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -97,26 +96,26 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
         if (!_printed.Add(sentence))
             return;
         ClearProgressBars();
-        output.WriteLine(sentence);
+        terminal.Out.WriteLine(sentence);
     }
 
     private void DrawProgressBars(IEnumerable<CopyLine> replicas)
     {
-        if (Console.IsOutputRedirected)
+        if (terminal.IsOutputRedirected)
             return;
         ClearProgressBars();
-        output.Write(
+        terminal.Out.Write(
             string.Join(
                 "  ",
                 replicas.Where(c => c.Copied is not null).Select(c => $"{c.Node} {ProgressBar.Of(c.Copied!.Value)}")
             )
         );
-        output.Flush();
+        terminal.Out.Flush();
     }
 
     private void ClearProgressBars()
     {
-        if (!Console.IsOutputRedirected)
-            output.Write("\r\e[K");
+        if (!terminal.IsOutputRedirected)
+            terminal.Out.Write("\r\e[K");
     }
 }

@@ -14,6 +14,7 @@ internal static class OtherDatabases
     /// <exception cref="ControlException">The user did not confirm, or the node has not received the
     /// consent.</exception>
     public static async Task AskAsync(
+        Terminal terminal,
         ControlClient client,
         string name,
         string node,
@@ -29,9 +30,9 @@ internal static class OtherDatabases
             $"{node} has OTHER DATABASES ({Words.Size(host.Bytes)}) in {host.Directory}. Their server is "
             + "stopped, and they are set aside until you remove them.";
         if (isDryRun || isSure)
-            await Console.Error.WriteLineAsync($"drcm: warning: {danger}");
+            await terminal.Error.WriteLineAsync($"drcm: warning: {danger}");
         else
-            Confirmation.Ask("postgres reinit", danger, "yes", "that", $"{danger} To agree, add --yes");
+            Confirmation.Ask(terminal, "postgres reinit", danger, "yes", "that", $"{danger} To agree, add --yes");
         if (!isDryRun)
             await AgreeAsync(client, name, host, DatabaseJobs.Reinit, cancellationToken);
     }

@@ -26,19 +26,20 @@ internal static class PostgresAcceptLossCommand
                     parsed.GetRequiredValue(node)
                 );
                 if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run"))
-                    Ask(await client.ForecastAsync(request, cancellationToken));
+                    Ask(parsed.Terminal, await client.ForecastAsync(request, cancellationToken));
                 return request;
             }
         );
     }
 
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
-    private static void Ask(ForecastAnswer answer)
+    private static void Ask(Terminal terminal, ForecastAnswer answer)
     {
         // The forecast is a dry run. If it is refused, the real request follows without a question.
         if (!answer.Refused.IsEmpty)
             return;
         Confirmation.Ask(
+            terminal,
             "postgres accept-loss",
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still "
                 + "acknowledge rows, and they are lost, too.",

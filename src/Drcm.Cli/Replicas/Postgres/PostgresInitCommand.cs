@@ -28,9 +28,10 @@ internal static class PostgresInitCommand
                 var (name, isJson) = (parsed.GetValue(nickname)!, parsed.GetValue(json));
                 var plan = await client.PostgresPlanAsync(name, cancellationToken);
                 if (parsed.GetValue(dryRun))
-                    return Show(plan, isJson);
+                    return Show(parsed.Terminal, plan, isJson);
                 if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes))
                     Confirmation.Ask(
+                        parsed.Terminal,
                         "postgres init",
                         string.Join('\n', PostgresPlanText.Of(plan)),
                         ConfirmationWord,
@@ -39,7 +40,7 @@ internal static class PostgresInitCommand
                     );
                 else if (plan.WhyNot.IsEmpty)
                     foreach (var warning in PostgresPlanText.Warnings(plan))
-                        Console.Error.WriteLine($"drcm: warning: {warning}");
+                        parsed.Terminal.Error.WriteLine($"drcm: warning: {warning}");
                 // The confirmation, or --yes, is also the consent to replace the databases that other nodes have. Those
                 // nodes keep their data until they receive it.
                 foreach (
@@ -48,17 +49,20 @@ internal static class PostgresInitCommand
                     await OtherDatabases.AgreeAsync(client, name, host, job: null, cancellationToken);
                 var answer = await client.InitPostgresAsync(name, cancellationToken);
                 if (isJson || answer.Outcome != CommandOutcome.Committed)
-                    return OperatorAction.Report(answer, isJson);
+                    return OperatorAction.Report(parsed.Terminal, answer, isJson);
                 foreach (var line in answer.Lines)
-                    Console.Out.WriteLine($"{line}.");
-                if (await new BaseBackupProgress(client, plan, Console.Out).ShowAsync(cancellationToken) is not { } why)
+                    parsed.Terminal.Out.WriteLine($"{line}.");
+                if (
+                    await new BaseBackupProgress(parsed.Terminal, client, plan).ShowAsync(cancellationToken)
+                    is not { } why
+                )
                     return ExitCodes.Success;
-                Console.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
-                Console.Error.WriteLine(
+                parsed.Terminal.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
+                parsed.Terminal.Error.WriteLine(
                     "drcm: the nodes put everything back, and try to start PostgreSQL as before. CHECK THAT IT RUNS: "
                         + "the same cause may keep it down."
                 );
-                Console.Error.WriteLine(
+                parsed.Terminal.Error.WriteLine(
                     "drcm: correct the cause, start PostgreSQL if it is down, and repeat the command."
                 );
                 return ExitCodes.Failed;
@@ -66,16 +70,16 @@ internal static class PostgresInitCommand
         );
     }
 
-    private static int Show(PostgresPlan plan, bool isJson)
+    private static int Show(Terminal terminal, PostgresPlan plan, bool isJson)
     {
         if (isJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.PostgresPlan));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.PostgresPlan));
         else if (plan.WhyNot.IsEmpty)
             foreach (var line in PostgresPlanText.Of(plan))
-                Console.Out.WriteLine(line);
+                terminal.Out.WriteLine(line);
         else
             foreach (var why in plan.WhyNot)
-                Console.Error.WriteLine($"drcm: would be refused: {why}");
+                terminal.Error.WriteLine($"drcm: would be refused: {why}");
         return plan.WhyNot.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 }

@@ -41,7 +41,7 @@ internal static class PostgresJobCommands
                         ExitCodes.Usage
                     );
                 var answer = await client.RestartPostgresAsync(NicknameIn(parsed), cancellationToken);
-                return OperatorAction.Report(answer, parsed.GetValue<bool>(Json));
+                return OperatorAction.Report(parsed.Terminal, answer, parsed.GetValue<bool>(Json));
             }
         );
     }
@@ -76,6 +76,7 @@ internal static class PostgresJobCommands
             {
                 var nodeName = parsed.GetRequiredValue(node);
                 await OtherDatabases.AskAsync(
+                    parsed.Terminal,
                     client,
                     NicknameIn(parsed),
                     nodeName,
@@ -124,22 +125,26 @@ internal static class PostgresJobCommands
         void PrintProgress(string progress)
         {
             hasBegun = true;
-            (isJson ? Console.Error : Console.Out).WriteLine(progress);
+            (isJson ? parsed.Terminal.Error : parsed.Terminal.Out).WriteLine(progress);
         }
         try
         {
             var answer = await client.JobAsync(request with { IsDryRun = isDryRun }, PrintProgress, cancellationToken);
             if (isJson)
-                Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+                parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
             else
-                PrintResult(answer, isDryRun, hasBegun);
+                PrintResult(parsed.Terminal, answer, isDryRun, hasBegun);
             return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
         }
         catch (OperationCanceledException) when (hasBegun)
         {
-            await Console.Error.WriteLineAsync("drcm: the daemon continues; drcm.log of this node has the next steps");
+            await parsed.Terminal.Error.WriteLineAsync(
+                "drcm: the daemon continues; drcm.log of this node has the next steps"
+            );
             if (request.Job != DatabaseJobs.Cancel)
-                await Console.Error.WriteLineAsync($"drcm: to end it, run drcm postgres cancel {NicknameIn(parsed)}");
+                await parsed.Terminal.Error.WriteLineAsync(
+                    $"drcm: to end it, run drcm postgres cancel {NicknameIn(parsed)}"
+                );
             return ExitCodes.Interrupted;
         }
         catch (ControlException e) when (hasBegun && e.Code == ExitCodes.Unavailable)
@@ -152,14 +157,14 @@ internal static class PostgresJobCommands
         }
     }
 
-    private static void PrintResult(CommandAnswer answer, bool isDryRun, bool hasBegun)
+    private static void PrintResult(Terminal terminal, CommandAnswer answer, bool isDryRun, bool hasBegun)
     {
         if (answer.Outcome == CommandOutcome.Committed)
         {
             if (isDryRun)
-                Console.Out.WriteLine("Nothing has changed. This would happen:");
+                terminal.Out.WriteLine("Nothing has changed. This would happen:");
             foreach (var line in answer.Lines)
-                Console.Out.WriteLine(isDryRun ? $"  {line}" : line);
+                terminal.Out.WriteLine(isDryRun ? $"  {line}" : line);
             return;
         }
         var word =
@@ -167,6 +172,6 @@ internal static class PostgresJobCommands
             : isDryRun ? "would be refused"
             : "refused";
         foreach (var line in answer.Lines)
-            Console.Error.WriteLine($"drcm: {word}: {line}");
+            terminal.Error.WriteLine($"drcm: {word}: {line}");
     }
 }

@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching.Status;
 using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.StateMachine.Views.Text;

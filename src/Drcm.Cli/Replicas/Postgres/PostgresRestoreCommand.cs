@@ -76,6 +76,7 @@ internal static class PostgresRestoreCommand
                     if (await RunAsync(DatabaseJobs.Restore) is not ExitCodes.Success and var failure)
                         return failure;
                     Confirmation.Ask(
+                        parsed.Terminal,
                         "postgres restore",
                         $"All rows that {request.Database} has beyond these data are given up.",
                         ConfirmationWord,

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
@@ -32,11 +31,13 @@ internal static class PostgresStatusCommand
                 var databases = Chosen(status, parsed.GetValue(nickname));
                 if (parsed.GetValue(json))
                     foreach (var line in databases)
-                        Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
+                        parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
                 else if (IsKnown(status, databases))
-                    Console.Out.Write(Screen.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose))));
+                    parsed.Terminal.Out.Write(
+                        parsed.Terminal.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose)))
+                    );
                 else
-                    Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
+                    parsed.Terminal.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
                 return ExitCodeOf(status, databases);
             }
         );

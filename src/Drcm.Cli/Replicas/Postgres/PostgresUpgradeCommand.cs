@@ -40,6 +40,7 @@ internal static class PostgresUpgradeCommand
                     if (await RunAsync(DatabaseJobs.CheckUpgrade) is not ExitCodes.Success and var failure)
                         return failure;
                     Confirmation.Ask(
+                        parsed.Terminal,
                         "postgres upgrade",
                         "After the point of no return, the way back loses all new rows.",
                         DatabaseJobs.Upgrade,

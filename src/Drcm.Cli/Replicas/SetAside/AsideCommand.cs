@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Acting;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.SetAside;
@@ -29,13 +28,15 @@ internal static class AsideCommand
                 if (parsed.GetValue(json))
                 {
                     foreach (var line in status.SetAside)
-                        Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SetAsideLine));
+                        parsed.Terminal.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SetAsideLine));
                 }
                 else
-                    Console.Out.Write(Screen.Fit(Page(status)));
+                    parsed.Terminal.Out.Write(parsed.Terminal.Fit(Page(status)));
                 if (WhyIncomplete(status) is not { } why)
                     return ExitCodes.Success;
-                Screen.Complain($"drcm: other nodes may have more, because {why}; run this command there, too");
+                parsed.Terminal.Complain(
+                    $"drcm: other nodes may have more, because {why}; run this command there, too"
+                );
                 return ExitCodes.Unavailable;
             }
         );
@@ -61,6 +62,7 @@ internal static class AsideCommand
                 {
                     var danger = line.Until is null ? "These data may exist nowhere else.\n" : "";
                     Confirmation.Ask(
+                        parsed.Terminal,
                         "aside remove",
                         Entry(line, status.At) + danger.TrimEnd(),
                         "delete",

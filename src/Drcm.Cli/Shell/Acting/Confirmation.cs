@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Drcm.Cli.Shell.Acting;
 
 /// <summary>For commands that rely only on an operator's confirmation: the operator has to type a word.</summary>
@@ -13,6 +11,7 @@ internal static class Confirmation
     /// <param name="losesNothing">No data are at stake, so <c>y</c> is enough.</param>
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
     public static void Ask(
+        Terminal terminal,
         string command,
         string danger,
         string word,
@@ -21,38 +20,24 @@ internal static class Confirmation
         bool losesNothing = false
     )
     {
-        if (Console.IsInputRedirected)
+        if (terminal.IsInputRedirected)
             throw new ControlException(
                 $"{command} asks for confirmation, and there is no terminal",
                 remedy,
                 ExitCodes.Usage
             );
         if (danger.Length > 0)
-            Console.Error.WriteLine(danger);
-        Console.Error.Write($"Type {word} to confirm {what}: ");
-        var answer = Answer();
+            terminal.Error.WriteLine(danger);
+        terminal.Error.Write($"Type {word} to confirm {what}: ");
+        var answer = terminal.ReadAnswer();
         if (losesNothing && answer?.ToLowerInvariant() is "y" or "yes")
             return;
         if (answer != word && answer is "y" or "Y")
         {
-            Console.Error.Write($"{answer} is not enough here. Type {word}, or press Enter to cancel: ");
-            answer = Answer();
+            terminal.Error.Write($"{answer} is not enough here. Type {word}, or press Enter to cancel: ");
+            answer = terminal.ReadAnswer();
         }
         if (answer != word)
             throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
-    }
-
-    /// <summary>The line that the operator types; null after Ctrl-C or Ctrl-D. Without this handler, Ctrl-C would
-    /// only cancel the command's token, which <see cref="Console.ReadLine"/> ignores.</summary>
-    public static string? Answer()
-    {
-        var interrupted = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var handler = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => interrupted.TrySetResult(null));
-#pragma warning disable VSTHRD002 // A console program may wait for its console.
-        var line = Task.WhenAny(Task.Run(Console.ReadLine), interrupted.Task).Unwrap().GetAwaiter().GetResult();
-#pragma warning restore VSTHRD002
-        if (line is null)
-            Console.Error.WriteLine();
-        return line?.Trim();
     }
 }

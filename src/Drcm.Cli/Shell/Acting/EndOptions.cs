@@ -55,10 +55,10 @@ internal sealed class EndOptions
     }
 
     /// <summary>Prints the end in local time. The sentences of the log have it in UTC.</summary>
-    public static void PrintLocal(DateTimeOffset? until)
+    public static void PrintLocal(Terminal terminal, DateTimeOffset? until)
     {
         if (until?.ToLocalTime() is { } local && local.Offset != TimeSpan.Zero)
-            Console.Out.WriteLine(
+            terminal.Out.WriteLine(
                 string.Create(CultureInfo.InvariantCulture, $"In local time, that is {local:yyyy-MM-dd HH:mm:ss}.")
             );
     }

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Forecasts;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Cli.Shell.Acting;
@@ -22,7 +21,12 @@ internal static class OperatorAction
             async (parsed, client, cancellationToken) =>
             {
                 var asked = await request(parsed, client, cancellationToken);
-                return Report(await client.CommandAsync(asked, cancellationToken), parsed.GetValue(json), EndOf(asked));
+                return Report(
+                    parsed.Terminal,
+                    await client.CommandAsync(asked, cancellationToken),
+                    parsed.GetValue(json),
+                    EndOf(asked)
+                );
             }
         );
     }
@@ -46,19 +50,25 @@ internal static class OperatorAction
             async (parsed, client, cancellationToken) =>
             {
                 var (asked, isJson) = (await request(parsed, client, cancellationToken), parsed.GetValue(json));
-                var names = await client.NamesAsync(isJson, cancellationToken);
+                var names = await client.NamesAsync(parsed.Terminal, isJson, cancellationToken);
                 if (parsed.GetValue(dryRun))
-                    return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson, names);
+                    return Foretell(
+                        parsed.Terminal,
+                        await client.ForecastAsync(asked, cancellationToken),
+                        isJson,
+                        names
+                    );
                 var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
                 waiting?.Names = names;
                 var answer = await client.CommandAsync(asked, cancellationToken);
                 answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
                 return waiting is null
-                    ? Report(answer, isJson, EndOf(asked))
+                    ? Report(parsed.Terminal, answer, isJson, EndOf(asked))
                     : await waiting.EndAsync(
+                        parsed.Terminal,
                         answer,
                         isJson,
-                        a => Report(a, isJson, EndOf(asked), true),
+                        a => Report(parsed.Terminal, a, isJson, EndOf(asked), true),
                         cancellationToken
                     );
             }
@@ -89,31 +99,36 @@ internal static class OperatorAction
 
     /// <summary>Prints the forecast of a dry run, or why the command would be refused.</summary>
     /// <returns>The exit code: as if the command had been given.</returns>
-    public static int Foretell(ForecastAnswer answer, bool isJson, ShortNames? names = null)
+    public static int Foretell(Terminal terminal, ForecastAnswer answer, bool isJson, ShortNames? names = null)
     {
         if (isJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
         else if (answer.Refused.IsEmpty)
         {
-            Console.Out.WriteLine("Nothing has changed. This would happen:");
-            ForecastPage.Print(answer, Console.Out, names);
+            terminal.Out.WriteLine("Nothing has changed. This would happen:");
+            terminal.Out.Write(terminal.Fit(ForecastPage.Of(answer, names)));
         }
         foreach (var line in answer.Refused)
-            Screen.Complain($"drcm: would be refused: {line}");
+            terminal.Complain($"drcm: would be refused: {line}");
         return answer.Refused.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     /// <param name="until">When the effect of the command ends by itself; null: it does not.</param>
     /// <param name="hasWaited">The caller prints what has followed.</param>
     /// <returns>The exit code.</returns>
-    public static int Report(CommandAnswer answer, bool isJson, DateTimeOffset? until = null, bool hasWaited = false) =>
-        Report(answer, isJson, "whether it is in the log", "repeat the command", () =>
+    public static int Report(
+        Terminal terminal,
+        CommandAnswer answer,
+        bool isJson,
+        DateTimeOffset? until = null,
+        bool hasWaited = false
+    ) => Report(terminal, answer, isJson, "whether it is in the log", "repeat the command", () =>
         {
             foreach (var line in answer.Lines)
-                Screen.Say(line);
-            EndOptions.PrintLocal(until);
+                terminal.Say(line);
+            EndOptions.PrintLocal(terminal, until);
             if (answer.Index > 0 && !hasWaited)
-                Screen.Say("The cluster has accepted this.");
+                terminal.Say("The cluster has accepted this.");
         });
 
     /// <param name="question">What the user cannot know if the result of the command is unknown.</param>
@@ -121,6 +136,7 @@ internal static class OperatorAction
     /// <param name="printCommitted">Prints a committed command for people.</param>
     /// <returns>The exit code.</returns>
     public static int Report(
+        Terminal terminal,
         CommandAnswer answer,
         bool isJson,
         string question,
@@ -129,18 +145,18 @@ internal static class OperatorAction
     )
     {
         if (isJson)
-            Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
         else if (answer.Outcome == CommandOutcome.Committed)
             printCommitted();
         else if (answer.Outcome == CommandOutcome.Unknown)
         {
-            Console.Error.WriteLine($"drcm: unknown {question}: {string.Join("; ", answer.Lines)}");
-            Console.Error.WriteLine($"drcm: check with drcm events tail -n 5; it is safe to {repetition}");
+            terminal.Error.WriteLine($"drcm: unknown {question}: {string.Join("; ", answer.Lines)}");
+            terminal.Error.WriteLine($"drcm: check with drcm events tail -n 5; it is safe to {repetition}");
         }
         else
         {
             foreach (var line in answer.Lines)
-                Screen.Complain($"drcm: refused: {line}");
+                terminal.Complain($"drcm: refused: {line}");
         }
         return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
     }

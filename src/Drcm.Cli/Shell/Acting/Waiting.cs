@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 
@@ -65,6 +64,7 @@ internal sealed class Waiting
     /// <summary>Waits, unless the command was refused, and prints the result.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> EndAsync(
+        Terminal terminal,
         CommandAnswer answer,
         bool isJson,
         Func<CommandAnswer, int> report,
@@ -84,22 +84,22 @@ internal sealed class Waiting
                 Math.Round(took.TotalMilliseconds),
                 missed
             );
-            Console.Out.WriteLine(JsonSerializer.Serialize(waited, ControlJson.Default.WaitedAnswer));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(waited, ControlJson.Default.WaitedAnswer));
         }
         else
         {
             report(answer);
             if (missed.IsEmpty)
-                Console.Out.WriteLine(
+                terminal.Out.WriteLine(
                     string.Create(CultureInfo.InvariantCulture, $"In effect after {took.TotalSeconds:0.0} s.")
                 );
             if (missed.IsEmpty && Result() is { } result)
-                Screen.Say(result);
+                terminal.Say(result);
             foreach (var line in missed)
-                Screen.Complain($"drcm: {line}");
+                terminal.Complain($"drcm: {line}");
         }
         foreach (var line in Warnings())
-            Screen.Complain(line);
+            terminal.Complain(line);
         return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 

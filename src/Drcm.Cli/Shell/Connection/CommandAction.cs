@@ -1,6 +1,5 @@
 using System.CommandLine.Help;
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Shell.Connection;
 
@@ -49,9 +48,11 @@ internal static class CommandAction
                     if (e.Refusal is { } refusal && parsed.GetValue<bool>("--json"))
                     {
                         var answer = CommandAnswer.Refused(refusal, e.Text);
-                        Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+                        parsed.Terminal.Out.WriteLine(
+                            JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer)
+                        );
                     }
-                    Screen.Complain($"drcm: {e.Text}");
+                    parsed.Terminal.Complain($"drcm: {e.Text}");
                     return e.Code;
                 }
                 catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Network;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.History;
@@ -6,9 +7,10 @@ using Drcm.StateMachine.Views.History;
 namespace Drcm.Cli.Shell.Connection;
 
 /// <summary>The requests that drcm sends to a daemon.</summary>
-internal sealed class ControlClient(string socketPath)
+/// <param name="patience">Replaces <see cref="Patience.Factor"/>.</param>
+internal sealed class ControlClient(string socketPath, int? patience = null)
 {
-    private readonly DaemonSocket _socket = new(socketPath, cause => Unreachable.At(socketPath, cause));
+    private readonly DaemonSocket _socket = new(socketPath, cause => Unreachable.At(socketPath, cause), patience);
 
     public string SocketPath => socketPath;
 

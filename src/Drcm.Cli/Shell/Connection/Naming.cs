@@ -1,5 +1,3 @@
-using Drcm.Cli.Shell.Output;
-
 namespace Drcm.Cli.Shell.Connection;
 
 /// <summary>A person at a terminal reads short names. A pipe gets the full ones, which stay the same when the
@@ -9,7 +7,8 @@ internal static class Naming
     /// <param name="isFull">The user has asked for JSON, or for all details.</param>
     public static async Task<ShortNames> NamesAsync(
         this ControlClient client,
+        Terminal terminal,
         bool isFull,
         CancellationToken cancellationToken
-    ) => isFull || !Terminal.IsPerson ? ShortNames.None : ShortNames.Of(await client.StatusAsync(cancellationToken));
+    ) => isFull || !terminal.IsPerson ? ShortNames.None : ShortNames.Of(await client.StatusAsync(cancellationToken));
 }

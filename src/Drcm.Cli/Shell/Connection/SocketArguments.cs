@@ -33,7 +33,7 @@ internal sealed class SocketArguments(bool hasConfig = true)
     }
 
     /// <exception cref="ControlException">The named cm.cfg cannot be read.</exception>
-    public ControlClient Client(ParseResult parsed) => new(SocketPath(parsed));
+    public ControlClient Client(ParseResult parsed) => parsed.Connect(SocketPath(parsed));
 
     private string SocketPath(ParseResult parsed) =>
         parsed.GetValue(_socket)

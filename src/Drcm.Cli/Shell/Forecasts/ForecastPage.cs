@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Forecasts;
 
 namespace Drcm.Cli.Shell.Forecasts;
@@ -10,11 +9,11 @@ internal static class ForecastPage
     /// <summary>Longer lists end with the number of lines that are left out; <c>--json</c> has all of them.</summary>
     private const int LinesMax = 200;
 
-    public static void Print(ForecastAnswer answer, TextWriter output, ShortNames? names = null)
+    public static string Of(ForecastAnswer answer, ShortNames? names = null)
     {
         using var page = new StringWriter();
         Write(answer, page);
-        output.Write(Screen.Fit((names ?? ShortNames.None).In(page.ToString())));
+        return (names ?? ShortNames.None).In(page.ToString());
     }
 
     private static void Write(ForecastAnswer answer, TextWriter output)

@@ -1,3 +1,4 @@
+#pragma warning disable RS0030 // This prepares the console for ProcessTerminal.
 using System.Runtime.InteropServices;
 
 namespace Drcm.Cli.Shell.Output;

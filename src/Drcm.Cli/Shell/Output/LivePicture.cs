@@ -12,23 +12,21 @@ internal sealed class LivePicture : IDisposable
     private const string ClearAll = "\e[0m\e[2J";
     private const string ClearRest = "\e[0m\e[K";
 
-    private readonly TextWriter _output;
+    private readonly Terminal _terminal;
     private string[] _shown = [];
     private (int Width, int Height) _size;
 
-    public LivePicture(TextWriter output)
+    public LivePicture(Terminal terminal)
     {
-        _output = output;
-        _output.Write(Enter);
-        _output.Flush();
+        _terminal = terminal;
+        _terminal.Out.Write(Enter);
+        _terminal.Out.Flush();
     }
 
     /// <param name="draw">Receives the terminal's width.</param>
-    public void Show(Func<int, IRenderable> draw) => Show(draw, (Console.WindowWidth, Console.WindowHeight));
-
-    /// <param name="size">Columns and lines.</param>
-    public void Show(Func<int, IRenderable> draw, (int Width, int Height) size)
+    public void Show(Func<int, IRenderable> draw)
     {
+        var size = _terminal.Window;
         var changes = new StringBuilder();
         if (size != _size)
         {
@@ -47,20 +45,20 @@ internal sealed class LivePicture : IDisposable
         _shown = lines;
         if (changes.Length == 0)
             return;
-        _output.Write(changes.ToString());
-        _output.Flush();
+        _terminal.Out.Write(changes.ToString());
+        _terminal.Out.Flush();
     }
 
     public void Dispose()
     {
-        _output.Write(Leave);
-        _output.Flush();
+        _terminal.Out.Write(Leave);
+        _terminal.Out.Flush();
     }
 
-    private static string[] Lines(IRenderable picture, (int Width, int Height) size)
+    private string[] Lines(IRenderable picture, (int Width, int Height) size)
     {
         using var text = new StringWriter();
-        var console = Terminal.Draw(text, isAnsi: true);
+        var console = _terminal.Draw(text, isAnsi: true);
         console.Profile.Width = size.Width;
         console.Profile.Height = size.Height;
         console.Write(picture);

@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Text;
 
@@ -7,11 +6,11 @@ namespace Drcm.Cli.Watching.Events;
 /// <summary>One event as one line for people, in local time.</summary>
 internal static class EventText
 {
-    public static string Line(EventLine line, bool inColour)
+    public static string Line(Terminal terminal, EventLine line)
     {
-        var text = Screen.Fit(EventSentence.Of(line, TimeText.Exact(line.At)));
+        var text = terminal.Fit(EventSentence.Of(line, TimeText.Exact(line.At)));
         // Escape sequences have no width, so they are added after the wrapping.
-        return inColour && text.Split(line.Event, 2) is [var before, var after]
+        return terminal.HasColour && text.Split(line.Event, 2) is [var before, var after]
             ? before + Painted(line.Event, ToneOf(line)) + after
             : text;
     }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Text;
 
@@ -63,8 +62,8 @@ internal static class EventsCommand
                     throw Refusal(unknown);
                 var isBounded = request.Since is not null || parsed.GetValue(after) is not null;
                 request = request with { Last = Last(parsed.GetValue(last), isBounded) };
-                return await OutputReader.WhileThereAsync(
-                    reading => PrintAsync(client, request, parsed.GetValue(json), reading),
+                return await parsed.Terminal.WhileReadAsync(
+                    reading => PrintAsync(parsed.Terminal, client, request, parsed.GetValue(json), reading),
                     cancellationToken
                 );
             }
@@ -73,6 +72,7 @@ internal static class EventsCommand
     }
 
     private static async Task<int> PrintAsync(
+        Terminal terminal,
         ControlClient client,
         EventsRequest request,
         bool asJson,
@@ -90,19 +90,18 @@ internal static class EventsCommand
         }
         if (unknown is not null && request.Follow)
             throw Refusal(unknown);
-        var inColour = Terminal.HasColour;
         var wasAny = false;
         var tail = new EventTail(client, lost =>
-            Console.Error.WriteLine($"drcm: {lost.Message}; waiting until it answers again")
+            terminal.Error.WriteLine($"drcm: {lost.Message}; waiting until it answers again")
         );
         var lines = tail.ReadAsync(request, cancellationToken);
-        if (!asJson && Terminal.IsPerson)
+        if (!asJson && terminal.IsPerson)
             lines = FoldedTail.ReadAsync(lines, await client.StatusAsync(cancellationToken), cancellationToken);
         await foreach (var line in lines)
         {
             wasAny |= line.Event != EventLines.GapName;
-            Console.Out.WriteLine(
-                asJson ? JsonSerializer.Serialize(line, ControlJson.Default.EventLine) : EventText.Line(line, inColour)
+            terminal.Out.WriteLine(
+                asJson ? JsonSerializer.Serialize(line, ControlJson.Default.EventLine) : EventText.Line(terminal, line)
             );
         }
         // A removed node or resource still has old events. A name without any events is a mistake.

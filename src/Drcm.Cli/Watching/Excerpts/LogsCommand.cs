@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching.Excerpts;
@@ -41,8 +40,8 @@ internal static class LogsCommand
                 var status = await client.StatusAsync(cancellationToken);
                 var request = new LogsRequest(Resources(status, parsed.GetValue(name)!), Since: first);
                 var nodes = Nodes(status, parsed.GetValue(node));
-                var printer = new LogsPrinter(client, request, nodes, parsed.GetValue(json));
-                return await OutputReader.WhileThereAsync(
+                var printer = new LogsPrinter(parsed.Terminal, client, request, nodes, parsed.GetValue(json));
+                return await parsed.Terminal.WhileReadAsync(
                     reading => printer.RunAsync(count, parsed.GetValue(follow), reading),
                     cancellationToken
                 );

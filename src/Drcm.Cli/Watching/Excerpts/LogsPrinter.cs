@@ -1,12 +1,17 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching.Excerpts;
 
 /// <summary>The output of <c>drcm logs</c>: the lines of all nodes in the order of their times, then new lines as they
 /// arrive. Standard error says what is missing.</summary>
-internal sealed class LogsPrinter(ControlClient client, LogsRequest request, string[] nodes, bool asJson)
+internal sealed class LogsPrinter(
+    Terminal terminal,
+    ControlClient client,
+    LogsRequest request,
+    string[] nodes,
+    bool asJson
+)
 {
     private const string Elsewhere = "the log files and the journal have them";
 
@@ -26,21 +31,23 @@ internal sealed class LogsPrinter(ControlClient client, LogsRequest request, str
         var lines = answers.SelectMany(answer => answer.Lines).OrderBy(line => line.At).ToList();
         Print(lines.TakeLast(count ?? NodeLogs.LinesMax));
         foreach (var (tail, answer) in tails.Zip(answers))
-            PrintNotes(tail, answer);
+            PrintNotes(terminal, tail, answer);
         if (Has("postgres"))
-            Screen.Complain("drcm: PostgreSQL's errors and warnings may quote data, and are only in its own log file");
+            terminal.Complain(
+                "drcm: PostgreSQL's errors and warnings may quote data, and are only in its own log file"
+            );
         if (Has("cron"))
-            Screen.Complain("drcm: the output of jobs is not shown; cron mails it");
+            terminal.Complain("drcm: the output of jobs is not shown; cron mails it");
         var wanted = count ?? int.MaxValue;
         if (answers.Any(a => a.IsCut && a.Lines.Length < wanted) || (count is null && lines.Count > NodeLogs.LinesMax))
-            Screen.Complain($"drcm: earlier lines do not fit; {Elsewhere}");
+            terminal.Complain($"drcm: earlier lines do not fit; {Elsewhere}");
         // Each node has a loop of its own, so that one that does not answer holds up no other. Only errors end it.
         if (follows)
             await await Task.WhenAny(tails.Select(tail => FollowAsync(tail, cancellationToken)));
         if (answers.All(answer => answer.ReadAt is null))
             return ExitCodes.Unavailable;
         if (lines.Count == 0 && wanted > 0)
-            Screen.Complain("drcm: no lines were found; drcm events tail shows what drcm itself has done");
+            terminal.Complain("drcm: no lines were found; drcm events tail shows what drcm itself has done");
         return ExitCodes.Success;
     }
 
@@ -53,9 +60,9 @@ internal sealed class LogsPrinter(ControlClient client, LogsRequest request, str
         {
             await Task.Delay(Pace, cancellationToken);
             var news = await AskAsync(tail, cancellationToken);
-            PrintNotes(tail, news);
+            PrintNotes(terminal, tail, news);
             if (news.IsCut)
-                Screen.Complain($"drcm: {tail.Next.Node}: too many lines, so some are left out; {Elsewhere}");
+                terminal.Complain($"drcm: {tail.Next.Node}: too many lines, so some are left out; {Elsewhere}");
             Print(news.Lines);
         }
     }
@@ -77,15 +84,15 @@ internal sealed class LogsPrinter(ControlClient client, LogsRequest request, str
         }
     }
 
-    private static void PrintNotes(NodeTail tail, NodeLogs answer)
+    private static void PrintNotes(Terminal terminal, NodeTail tail, NodeLogs answer)
     {
         foreach (var note in answer.Notes)
-            Screen.Complain($"drcm: {tail.Next.Node}: {note}");
+            terminal.Complain($"drcm: {tail.Next.Node}: {note}");
     }
 
     /// <summary>One write, so that the lines of two nodes do not mix.</summary>
     private void Print(IEnumerable<LoggedLine> lines) =>
-        Console.Out.Write(string.Concat(lines.Select(line => $"{TextOf(line)}\n")));
+        terminal.Out.Write(string.Concat(lines.Select(line => $"{TextOf(line)}\n")));
 
     private string TextOf(LoggedLine line)
     {

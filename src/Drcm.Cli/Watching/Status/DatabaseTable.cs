@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Views.Status.Findings;
 

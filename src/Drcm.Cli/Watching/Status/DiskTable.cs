@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Cli.Watching.Status;

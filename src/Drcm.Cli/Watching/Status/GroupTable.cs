@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Text;
 

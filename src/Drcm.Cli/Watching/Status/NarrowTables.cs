@@ -1,5 +1,3 @@
-using Drcm.Cli.Shell.Output;
-
 namespace Drcm.Cli.Watching.Status;
 
 /// <summary>The choice of columns for a terminal that is too narrow for the whole status.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Watching.Status;
@@ -36,7 +35,7 @@ internal static class StatusCommand
             {
                 if (parsed.GetValue(state))
                 {
-                    Console.Out.WriteLine(
+                    parsed.Terminal.Out.WriteLine(
                         JsonSerializer.Serialize(
                             await client.StateAsync(cancellationToken),
                             ControlJson.Default.StateFile
@@ -45,34 +44,38 @@ internal static class StatusCommand
                     return ExitCodes.Success;
                 }
                 if (parsed.GetValue(check))
-                    return await CheckAsync(client, cancellationToken);
+                    return await CheckAsync(parsed.Terminal, client, cancellationToken);
                 var (isJson, isVerbose) = (parsed.GetValue(json), parsed.GetValue(verbose));
                 if (parsed.GetValue(watch))
                 {
-                    return await OutputReader.WhileThereAsync(
-                        reading => WatchAsync(client, isJson, isVerbose, reading),
+                    return await parsed.Terminal.WhileReadAsync(
+                        reading => WatchAsync(parsed.Terminal, client, isJson, isVerbose, reading),
                         cancellationToken
                     );
                 }
 
                 var status = await client.StatusAsync(cancellationToken);
-                Show(status, isJson, isVerbose);
+                Show(parsed.Terminal, status, isJson, isVerbose);
                 return status.Cluster.HasQuorum ? ExitCodes.Success : ExitCodes.Unavailable;
             }
         );
     }
 
-    private static void Show(ClusterStatus status, bool json, bool isVerbose)
+    private static void Show(Terminal terminal, ClusterStatus status, bool json, bool isVerbose)
     {
         if (json)
-            Console.Out.WriteLine(JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
-        else if (Terminal.IsPerson)
-            Terminal.Draw().Write(StatusPage.Drawn(status, Console.WindowWidth, isVerbose));
+            terminal.Out.WriteLine(JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
+        else if (terminal.IsPerson)
+            terminal.Draw().Write(StatusPage.Drawn(status, terminal.Window.Width, isVerbose));
         else
-            Console.Out.Write(StatusPage.Plain(status, isVerbose));
+            terminal.Out.Write(StatusPage.Plain(status, isVerbose));
     }
 
-    private static async Task<int> CheckAsync(ControlClient client, CancellationToken cancellationToken)
+    private static async Task<int> CheckAsync(
+        Terminal terminal,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         ClusterStatus status;
         try
@@ -82,7 +85,7 @@ internal static class StatusCommand
         catch (ControlException e)
         {
             // Monitoring systems read only standard output.
-            Console.Out.WriteLine($"DRCM UNKNOWN: {e.Message}; {e.Remedy}");
+            terminal.Out.WriteLine($"DRCM UNKNOWN: {e.Message}; {e.Remedy}");
             return ExitCodes.Unavailable;
         }
         var health = Health.Of(status);
@@ -92,25 +95,26 @@ internal static class StatusCommand
             HealthLevel.Degraded => "WARNING",
             HealthLevel.Critical => "CRITICAL",
         };
-        Console.Out.WriteLine($"DRCM {word}: {Briefing.Line(status)}");
+        terminal.Out.WriteLine($"DRCM {word}: {Briefing.Line(status)}");
         return (int)health.Level;
     }
 
     private static async Task<int> WatchAsync(
+        Terminal terminal,
         ControlClient client,
         bool json,
         bool isVerbose,
         CancellationToken cancellationToken
     )
     {
-        if (!json && Terminal.IsPerson)
-            return await StatusWatch.RunAsync(client, isVerbose, cancellationToken);
+        if (!json && terminal.IsPerson)
+            return await StatusWatch.RunAsync(terminal, client, isVerbose, cancellationToken);
         using var timer = new PeriodicTimer(WatchInterval);
         do
         {
-            Show(await client.StatusAsync(cancellationToken), json, isVerbose);
+            Show(terminal, await client.StatusAsync(cancellationToken), json, isVerbose);
             if (!json)
-                Console.Out.WriteLine();
+                terminal.Out.WriteLine();
         } while (await timer.WaitForNextTickAsync(cancellationToken));
         return ExitCodes.Success;
     }

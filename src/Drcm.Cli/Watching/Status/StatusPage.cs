@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.StateMachine.Views.Text;
 using Spectre.Console;

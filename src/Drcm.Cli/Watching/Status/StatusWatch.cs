@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -15,17 +14,22 @@ internal static class StatusWatch
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
 
     /// <exception cref="ControlException">The daemon does not answer the first question.</exception>
-    public static async Task<int> RunAsync(ControlClient client, bool isVerbose, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(
+        Terminal terminal,
+        ControlClient client,
+        bool isVerbose,
+        CancellationToken cancellationToken
+    )
     {
         var status = await client.StatusAsync(cancellationToken);
-        using var picture = new LivePicture(Console.Out);
+        using var picture = new LivePicture(terminal);
         using var beat = new PeriodicTimer(Beat);
         var (lost, asked) = ("", TimeProvider.System.GetTimestamp());
         try
         {
             do
             {
-                if (WantsToLeave())
+                if (WantsToLeave(terminal))
                     return ExitCodes.Success;
                 if (TimeProvider.System.GetElapsedTime(asked) >= Interval)
                 {
@@ -63,13 +67,13 @@ internal static class StatusWatch
         }
     }
 
-    private static bool WantsToLeave()
+    private static bool WantsToLeave(Terminal terminal)
     {
-        if (Console.IsInputRedirected)
+        if (terminal.IsInputRedirected)
             return false;
-        while (Console.KeyAvailable)
+        while (terminal.HasKey)
         {
-            if (Console.ReadKey(intercept: true).Key is ConsoleKey.Q or ConsoleKey.Escape)
+            if (terminal.ReadKey().Key is ConsoleKey.Q or ConsoleKey.Escape)
                 return true;
         }
         return false;

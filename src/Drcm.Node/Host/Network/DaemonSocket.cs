@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Drcm.Node.Host.Clock;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 
@@ -10,7 +11,8 @@ namespace Drcm.Node.Host.Network;
 
 /// <summary>The client of a daemon's control socket, in both programs. Each request has its own connection.</summary>
 /// <param name="unreachable">Explains why the socket cannot be opened.</param>
-internal sealed class DaemonSocket(string path, Func<Exception, ControlException> unreachable)
+/// <param name="patience">Replaces <see cref="Patience.Factor"/>.</param>
+internal sealed class DaemonSocket(string path, Func<Exception, ControlException> unreachable, int? patience = null)
 {
     private const byte LineEnd = (byte)'\n';
 
@@ -48,7 +50,8 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
             // The daemon closed the connection before it read the request. The reason can still be read.
         }
         var reader = PipeReader.Create(stream);
-        while (await NextAsync(reader, ControlProtocol.TimeoutFor(request), cancellationToken) is { } answer)
+        var timeout = ControlProtocol.TimeoutFor(request) * (patience ?? Patience.Factor);
+        while (await NextAsync(reader, timeout, cancellationToken) is { } answer)
         {
             if (answer.Done == true)
                 yield break;

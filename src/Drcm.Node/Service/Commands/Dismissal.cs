@@ -1,5 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Peers.Requests;
@@ -21,7 +22,7 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
     public const int ExitCode = 78;
 
     /// <summary>Short, because a host that is switched off does not answer at all.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ConnectTimeout = Patience.For(TimeSpan.FromSeconds(2));
 
     private readonly TaskCompletionSource _dismissed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Spool.Identity;
@@ -16,7 +17,7 @@ internal static class AskProgram
     public const string Verb = "ask";
 
     /// <summary>Short, because a host that is switched off does not answer at all.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConnectTimeout = Patience.For(TimeSpan.FromSeconds(1));
 
     public static async Task<int> RunAsync(string[] words)
     {

@@ -1,3 +1,5 @@
+using Drcm.Node.Host.Clock;
+
 namespace Drcm.Node.Service.Control;
 
 /// <param name="SocketPath">At most 107 bytes: the limit of the kernel.</param>
@@ -12,12 +14,12 @@ internal sealed record ControlOptions(string SocketPath, string Group)
     public int ConnectionsMax { get; init; } = 64;
 
     /// <summary>Time limit for the request line, which a client writes at once.</summary>
-    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan RequestTimeout { get; init; } = Patience.For(TimeSpan.FromSeconds(5));
 
     /// <summary>Pause after a failed accept: a descriptor may become free, and a busy loop would not help.</summary>
     public TimeSpan AcceptPause { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Time for a client to read one line of an answer. A client that has stopped reading must not occupy its
     /// place indefinitely.</summary>
-    public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan AnswerTimeout { get; init; } = Patience.For(TimeSpan.FromSeconds(10));
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Drcm.Consensus.Membership;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Peers.Requests;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Explanations;
@@ -14,7 +15,7 @@ namespace Drcm.Node.Service.Control;
 internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler own)
 {
     /// <summary>After this time, the node answers itself.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = Patience.For(TimeSpan.FromSeconds(2));
 
     public void Open() => log.Requests.Serve(PeerKind.Why, async (asked, cancellationToken) =>
         {

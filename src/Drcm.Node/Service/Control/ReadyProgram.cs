@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Resources.Checks;
@@ -17,7 +18,7 @@ internal static class ReadyProgram
     public const string Verb = "ready";
 
     /// <summary>Short, because a host that is switched off does not answer at all.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ConnectTimeout = Patience.For(TimeSpan.FromSeconds(2));
 
     /// <summary>A node that is busy may miss the time limit of a handshake.</summary>
     private const int AttemptsMax = 2;

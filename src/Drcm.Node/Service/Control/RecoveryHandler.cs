@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Drcm.Consensus.Membership;
 using Drcm.Consensus.Transport;
 using Drcm.Node.History.Observation;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Spool.Identity;
@@ -20,7 +21,7 @@ namespace Drcm.Node.Service.Control;
 internal sealed class RecoveryHandler
 {
     /// <summary>A node that is reachable answers within milliseconds.</summary>
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AnswerTimeout = Patience.For(TimeSpan.FromSeconds(3));
 
     private readonly NodeIdentity _identity;
     private readonly ClusterLog _log;

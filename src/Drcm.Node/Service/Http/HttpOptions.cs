@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Spool.Identity;
 
 namespace Drcm.Node.Service.Http;
@@ -15,11 +16,11 @@ internal sealed record HttpOptions(IPEndPoint? EndPoint, string OtlpEndpoint, st
     public int EventStreamsMax { get; init; } = 32;
 
     /// <summary>Time that a client has to send the head of its request.</summary>
-    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan RequestTimeout { get; init; } = Patience.For(TimeSpan.FromSeconds(5));
 
     /// <summary>Time that a client has to accept one piece of an answer. A client that stopped reading is
     /// disconnected.</summary>
-    public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan AnswerTimeout { get; init; } = Patience.For(TimeSpan.FromSeconds(10));
 
     /// <summary>Interval of the signs of life on a stream without events. They reveal a client that left, and show a
     /// page that the daemon is alive.</summary>

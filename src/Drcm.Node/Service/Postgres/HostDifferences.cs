@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine;
@@ -15,7 +16,7 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
 
     private const int ShownMax = 3;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = Patience.For(TimeSpan.FromSeconds(5));
 
     /// <summary>Lines for replication name other nodes. Options may have a password.</summary>
     public static IEnumerable<string> AccessOf(DatabaseFiles files) =>

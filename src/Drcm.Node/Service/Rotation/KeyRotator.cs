@@ -62,7 +62,7 @@ internal sealed partial class KeyRotator
     /// <exception cref="PeerUnreachableException">The leader refuses this node.</exception>
     public async Task<KeyAnswer> AskLeaderAsync(string verb, CancellationToken cancellationToken)
     {
-        var end = MonotonicClock.Now + ControlProtocol.CommandTimeout;
+        var end = MonotonicClock.Now + Patience.For(ControlProtocol.CommandTimeout);
         while (!_loop.IsRemoved)
         {
             var answer = await AskLeaderOnceAsync(new KeyRequest(verb), cancellationToken);

@@ -21,7 +21,7 @@ internal sealed class FigureCollector(
 {
     /// <summary>A loop that does not answer for this long hangs, or its host does. The previous answer is then used,
     /// and <see cref="NodeFigures.AnswerTime"/> shows that.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan Timeout = Patience.For(TimeSpan.FromSeconds(2));
 
     /// <summary>One collection reads all instruments within this time.</summary>
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);

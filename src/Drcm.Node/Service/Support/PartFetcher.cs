@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Peers.Datagrams;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Service.Control;
@@ -29,7 +30,7 @@ internal sealed record CollectedPart(
 internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? host)
 {
     /// <summary>A host that is switched off does not answer at all, but a busy one must not be missed.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConnectTimeout = Patience.For(TimeSpan.FromSeconds(5));
 
     private readonly long _run = Random.Shared.NextInt64();
 

@@ -173,7 +173,7 @@ public sealed class DrillStories : IDisposable
             "env",
             [
                 "--default-signal=INT",
-                .. TestPrograms.CliWords,
+                TestPrograms.Cli,
                 .. Drill,
                 "--hold",
                 "1h",

@@ -149,7 +149,6 @@ public sealed partial class ImportTests : IDisposable
         Assert.Equal(expected, thrown.Message);
     }
 
-    [Calm]
     [Fact]
     public async Task Heartbeat_AsACommand_WritesTheFileOnceAndTellsWhatIsLeft()
     {
@@ -166,8 +165,8 @@ public sealed partial class ImportTests : IDisposable
             output,
         ];
 
-        var first = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
-        var second = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
+        var first = await RunCommand.ToEndAsync(words, Token);
+        var second = await RunCommand.ToEndAsync(words, Token);
 
         Assert.Equal((2, ""), (first.Exit, first.Output));
         Assert.Contains(
@@ -189,11 +188,7 @@ public sealed partial class ImportTests : IDisposable
     [Fact]
     public async Task Heartbeat_NoFiles_NamesTheFile()
     {
-        var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
-            ["import", "heartbeat", "--dir", "/nonexistent"],
-            Token
-        );
+        var result = await RunCommand.ToEndAsync(["import", "heartbeat", "--dir", "/nonexistent"], Token);
 
         Assert.Equal(1, result.Exit);
         Assert.Contains("/nonexistent/ha.cf cannot be read", result.Errors, StringComparison.Ordinal);
@@ -202,7 +197,7 @@ public sealed partial class ImportTests : IDisposable
     [Fact]
     public async Task Import_DeviceWithoutEnd_IsRefusedAtTheLimit()
     {
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["import", "patroni", "/dev/zero"], Token);
+        var result = await RunCommand.ToEndAsync(["import", "patroni", "/dev/zero"], Token);
 
         Assert.Equal(
             (1, "drcm: /dev/zero has more than 4194304 bytes; name the right file\n"),
@@ -228,7 +223,7 @@ public sealed partial class ImportTests : IDisposable
     {
         await File.WriteAllTextAsync($"{_directory}/ha.cf", "", Token);
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["import", "heartbeat", "--dir", _directory], Token);
+        var result = await RunCommand.ToEndAsync(["import", "heartbeat", "--dir", _directory], Token);
 
         Assert.Equal(
             (
@@ -242,7 +237,6 @@ public sealed partial class ImportTests : IDisposable
     }
 
     /// <summary>The text was copied from a terminal that showed it in colours.</summary>
-    [Calm]
     [Theory]
     [InlineData("heartbeat", "ha.cf", "--dir", "")]
     [InlineData("keepalived", "lb1.conf", "", "lb1.conf")]
@@ -270,14 +264,14 @@ public sealed partial class ImportTests : IDisposable
         foreach (var path in Directory.EnumerateFiles(TestData(source)))
             File.Copy(path, $"{_directory}/{Path.GetFileName(path)}");
         var lines = await File.ReadAllLinesAsync($"{_directory}/{file}", Token);
-        var plain = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
+        var plain = await RunCommand.ToEndAsync(words, Token);
 
         await File.WriteAllTextAsync(
             $"{_directory}/{file}",
             $"\e]0;root@alpha\a{string.Concat(lines.Select(l => $"\e[1;32m{l}\e(B\e[m\e[K\n"))}",
             Token
         );
-        var coloured = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
+        var coloured = await RunCommand.ToEndAsync(words, Token);
         Assert.NotEmpty(plain.Output);
         Assert.Equal(plain, coloured);
 
@@ -291,7 +285,7 @@ public sealed partial class ImportTests : IDisposable
         )
         {
             await File.WriteAllLinesAsync($"{_directory}/{file}", [lines[0], code + lines[1], .. lines[2..]], Token);
-            var refused = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
+            var refused = await RunCommand.ToEndAsync(words, Token);
             Assert.Equal((1, ""), (refused.Exit, refused.Output));
             Assert.Equal(
                 $"drcm: {_directory}/{file} cannot be read: line 2: {expected}; delete it, or print the text again "

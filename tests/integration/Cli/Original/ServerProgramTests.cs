@@ -6,7 +6,6 @@ namespace Drcm.Integration.Tests.Cli.Original;
 
 /// <summary>drcm under the name drcm_server, as a process.</summary>
 [Calm]
-[Collection(Alone.Name)]
 public sealed class ServerProgramTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("drcm-test-").FullName;

@@ -42,7 +42,7 @@ internal sealed class DaemonRun : IDisposable
         string[] configuration = more is ["--config", ..] ? more : ["--config", directory["cm.cfg"], .. more];
         Examine(configuration[1]);
         // Under nohup, the daemon would inherit that SIGHUP is ignored.
-        string[] words = ["env", "--default-signal=HUP", .. TestPrograms.Priority, program];
+        string[] words = [.. TestPrograms.Patiently, "env", "--default-signal=HUP", program];
         var start = new ProcessStartInfo(words[0], words[1..])
         {
             UseShellExecute = false,

@@ -50,7 +50,7 @@ public sealed class StoredClusterTests : IDisposable
             daemon.BeginOutputReadLine();
             daemon.BeginErrorReadLine();
             var status = await StatusAsync(
-                new ControlClient(Path.Combine(sample.RunOf("n1"), ControlProtocol.SocketName)),
+                RunCommand.Connect(Path.Combine(sample.RunOf("n1"), ControlProtocol.SocketName)),
                 applied
             );
 

@@ -68,7 +68,7 @@ internal sealed class StoredNode(string spool)
 
     private static async Task<JsonElement> DrcmAsync(params string[] words)
     {
-        var run = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Test);
+        var run = await RunCommand.ToEndAsync(words, Test);
         Assert.True(
             run.Exit == 0,
             $"drcm {string.Join(' ', words)}: {run.Errors}{run.Output[..Math.Min(run.Output.Length, 2000)]}"

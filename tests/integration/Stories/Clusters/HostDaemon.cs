@@ -20,7 +20,7 @@ internal sealed class HostDaemon
     public HostDaemon(TestHost host)
     {
         Host = host;
-        Control = new ControlClient(Path.Combine(host.RunDirectory, ControlProtocol.SocketName));
+        Control = new ControlClient(Path.Combine(host.RunDirectory, ControlProtocol.SocketName), TestPrograms.Patience);
         host.Dying += (_, _) => _life?.Close();
     }
 
@@ -37,8 +37,8 @@ internal sealed class HostDaemon
     /// <summary>Further environment variables of the daemon, as <c>NAME=value</c>.</summary>
     public IReadOnlyList<string> Environment { get; set; } = [];
 
-    /// <summary>As for nice(1), from the next start on.</summary>
-    public int Niceness { get; set; } = -10;
+    /// <summary>As for nice(1), from the next start on. Tests leave it at 0, like all their processes.</summary>
+    public int Niceness { get; set; }
 
     public ControlClient Control { get; }
 
@@ -54,8 +54,6 @@ internal sealed class HostDaemon
     public static string DotnetRoot { get; } =
         Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
 
-    /// <summary>Starts the daemon with a higher priority, so that its node does not look dead while a build runs beside
-    /// the tests.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         // A new start must not hide why the one before has ended.

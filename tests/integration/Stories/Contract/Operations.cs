@@ -153,7 +153,7 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
 
     private Task<ToolResult> DrcmAsync(string words) =>
         Second.Host.RunAsync(
-            ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", .. TestPrograms.CliWords, .. words.Split(' ')],
+            ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, .. words.Split(' ')],
             Test
         );
 }

@@ -18,7 +18,7 @@ internal sealed class JoinSite : IAsyncDisposable
         #!/bin/bash
         case $1 in
             start)
-                setsid nice -n -10 {{TestPrograms.Daemon}} </dev/null >/dev/null 2>&1 &
+                setsid {{TestPrograms.Daemon}} </dev/null >/dev/null 2>&1 &
                 echo $! >/run/drcmd.pid
                 ;;
             stop)
@@ -106,7 +106,7 @@ internal sealed class JoinSite : IAsyncDisposable
                             $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
                             "bash",
                             "-euc",
-                            $"drcm() {{ {TestPrograms.CliCommand} \"$@\"; }}\n{script}",
+                            $"drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{script}",
                         ],
                         limit
                     ),

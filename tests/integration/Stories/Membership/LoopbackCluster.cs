@@ -131,7 +131,7 @@ internal sealed class LoopbackCluster : IDisposable
     public Task UntilSaidAsync(int node, string words, CancellationToken cancellationToken) =>
         _runs[node].UntilSaidAsync(words, cancellationToken);
 
-    public ControlClient Control(int node) => new(Socket(node));
+    public ControlClient Control(int node) => RunCommand.Connect(Socket(node));
 
     public async Task<ProgramResult> ApplyAsync(int through, string text, CancellationToken cancellationToken)
     {
@@ -148,17 +148,15 @@ internal sealed class LoopbackCluster : IDisposable
         string[] words,
         CancellationToken cancellationToken,
         string? program = null
-    ) =>
-        RunProgram.ToEndAsync(
-            program ?? RunProgram.Drcm,
-            [
-                .. words,
-                .. words is ["audit", ..]
-                    ? ["--run-dir", _files[through]["run"], "--spool", SpoolOf(through)]
-                    : (string[])["--socket", Socket(through)],
-            ],
-            cancellationToken
-        );
+    )
+    {
+        string[] arguments = words is ["audit", ..]
+            ? [.. words, "--run-dir", _files[through]["run"], "--spool", SpoolOf(through)]
+            : [.. words, "--socket", Socket(through)];
+        return program is null
+            ? RunCommand.ToEndAsync(arguments, cancellationToken)
+            : RunProgram.ToEndAsync(program, arguments, cancellationToken);
+    }
 
     /// <summary>The nodes that run the application according to the files, separated by blanks; empty: none.</summary>
     public string RunnerOf(string application) =>

@@ -44,7 +44,7 @@ internal sealed class ShopCluster : IAsyncDisposable
                 for child in $(pgrep -P "$(server)"); do kill "-$1" "$child" || :; done
             }
             backrest() { owner pgbackrest --config=/var/copied/pgbackrest.conf --stanza=shop "$@"; }
-            drcm() { DOTNET_ROOT={{HostDaemon.DotnetRoot}} {{TestPrograms.CliCommand}} "$@"; }
+            drcm() { DOTNET_ROOT={{HostDaemon.DotnetRoot}} {{TestPrograms.Cli}} "$@"; }
             """;
 
     public HostDaemon this[int number] => Hosts.Daemons[number - 1];

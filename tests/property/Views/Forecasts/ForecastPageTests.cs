@@ -11,10 +11,9 @@ public sealed class ForecastPageTests
     /// <summary>The slot of the former home ends, and one of the new home begins. That is one resource, which
     /// moves.</summary>
     [Fact]
-    public void Print_ResourceWithANewHome_IsOneLine()
+    public void Of_ResourceWithANewHome_IsOneLine()
     {
-        using var output = new StringWriter();
-        ForecastPage.Print(
+        var page = ForecastPage.Of(
             new ForecastAnswer(
                 [],
                 [],
@@ -31,8 +30,7 @@ public sealed class ForecastPageTests
                 HasQuorum: true,
                 IsSettled: true,
                 0
-            ),
-            output
+            )
         );
 
         Assert.Equal(
@@ -54,7 +52,7 @@ public sealed class ForecastPageTests
     }
 
     [Fact]
-    public void Print_OneOfSeveralNodesStopsIt_NamesTheNode()
+    public void Of_OneOfSeveralNodesStopsIt_NamesTheNode()
     {
         var answer = new ForecastAnswer(
             [],
@@ -70,12 +68,11 @@ public sealed class ForecastPageTests
             IsSettled: true,
             0
         );
-        using var output = new StringWriter();
-        ForecastPage.Print(answer, output);
+        var page = ForecastPage.Of(answer);
 
         Assert.Contains(
             "\nservice:web@n2 stays down: n2 is down\nservice:web@n1 is away for 0.5 s\nservice:db is away for 0.4 s\n",
-            output.ToString(),
+            page,
             StringComparison.Ordinal
         );
         Assert.Equal(
@@ -85,18 +82,14 @@ public sealed class ForecastPageTests
     }
 
     [Fact]
-    public void Print_StopThatFailsAgainAndAgain_IsOneLine()
+    public void Of_StopThatFailsAgainAndAgain_IsOneLine()
     {
         ForecastStepLine Stop(double at) => new(at, StepKind.Stop, "service:db@n1", "n1", null, true, "it hangs");
-        using var output = new StringWriter();
-        ForecastPage.Print(
-            new ForecastAnswer([], [], [Stop(0), Stop(600), Stop(1200)], [], [], HasQuorum: true, IsSettled: true, 0),
-            output
+        var page = ForecastPage.Of(
+            new ForecastAnswer([], [], [Stop(0), Stop(600), Stop(1200)], [], [], HasQuorum: true, IsSettled: true, 0)
         );
 
-        var line = Assert.Single(output.ToString().Split('\n'), l =>
-            l.Contains("service:db", StringComparison.Ordinal)
-        );
+        var line = Assert.Single(page.Split('\n'), l => l.Contains("service:db", StringComparison.Ordinal));
         Assert.Matches("^0.0 s +stop +service:db +n1 +unknown, fails 3 times +it hangs$", line);
     }
 }

@@ -72,7 +72,7 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
         (
             await SyncHost.ShellAsync(
                 cluster.Network.Hosts[node - 1],
-                $"export DOTNET_ROOT={HostDaemon.DotnetRoot}; drcm() {{ {TestPrograms.CliCommand} \"$@\"; }}\n{text}",
+                $"export DOTNET_ROOT={HostDaemon.DotnetRoot}; drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{text}",
                 Test
             )
         ).TrimEnd();

@@ -8,7 +8,6 @@ using Xunit;
 namespace Drcm.Integration.Tests.Node.Service.Monitoring;
 
 /// <summary>The files of ops/icinga, with the real drcm.</summary>
-[Collection(Alone.Name)]
 public sealed partial class CheckPluginTests : IDisposable
 {
     private static readonly string Folder = Path.Combine(RepositoryScripts.Root, "ops", "icinga");

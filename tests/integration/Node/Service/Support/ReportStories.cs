@@ -143,7 +143,7 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
 
         var cut = _files["cut.tar.gz"];
         await File.WriteAllBytesAsync(cut, (await File.ReadAllBytesAsync(index.File, Test))[..1500], Test);
-        var damaged = await RunProgram.ToEndAsync(RunProgram.Drcm, ["audit", "--db", cut], Test);
+        var damaged = await RunCommand.ToEndAsync(["audit", "--db", cut], Test);
         Assert.Equal(1, damaged.Exit);
         Assert.Contains($"{cut} cannot be read: it is incomplete", damaged.Errors, StringComparison.Ordinal);
     }
@@ -161,7 +161,7 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
 
     private static async Task<ProgramResult> DrcmAsync(params string[] words)
     {
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Test);
+        var result = await RunCommand.ToEndAsync(words, Test);
         Assert.True(result.Exit == 0, result.Errors);
         return result;
     }

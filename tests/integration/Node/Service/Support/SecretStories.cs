@@ -108,8 +108,7 @@ public sealed class SecretStories : IAsyncDisposable
             );
             shown[route] = await answer.Content.ReadAsStringAsync(Test);
         }
-        _ = await RunProgram.ToEndAsync(
-            RunProgram.Drcm,
+        _ = await RunCommand.ToEndAsync(
             [
                 "report",
                 _files["report.tar.gz"],
@@ -143,7 +142,7 @@ public sealed class SecretStories : IAsyncDisposable
             StringComparison.Ordinal
         );
         string[] arguments = ["config", .. words, "--config", _files.Write("cm.cfg", text)];
-        return await RunProgram.ToEndAsync(RunProgram.Drcm, arguments, Test);
+        return await RunCommand.ToEndAsync(arguments, Test);
     }
 
     /// <summary>The URLs have an address of this cluster's own on which nothing listens.</summary>
