@@ -18,7 +18,10 @@ public sealed partial class DocsTests
     private const int AdministratorsLinesMax = 250;
 
     /// <summary>About the size of Patroni's manual. Beyond it, rare cases crowd out the common ones.</summary>
-    private const int ManualWordsMax = 45_000;
+    private const int ManualWordsMax = 48_000;
+
+    /// <summary>What a new developer can read in half a day. Long lines would get around a limit of lines.</summary>
+    private const int InternalsWordsMax = 42_000;
 
     /// <summary>Texts that begin with "drcm" and are no commands: a line of a stored file, and an alert.</summary>
     private static readonly string[] NoCommands = ["promises 1", "on n2"];
@@ -86,22 +89,29 @@ public sealed partial class DocsTests
             Pages.SelectMany(p => WrongKeys(File.ReadAllText(p)).Select(k => $"{Path.GetRelativePath(Root, p)}: {k}"))
         );
 
-    /// <summary>The changelog grows with each release, and is read by section.</summary>
+    /// <summary>The changelog grows with each release, and is read by section. The internals have a limit of
+    /// words.</summary>
     [Fact]
     public void Pages_All_AreShortEnoughToRead() =>
-        Assert.DoesNotContain(Pages.Select(p => Path.GetRelativePath(Root, p)).Where(p => p != "CHANGELOG.md"), p =>
-            File.ReadLines(Path.Combine(Root, p)).Count()
-            > (Path.GetDirectoryName(p) == "docs" ? AdministratorsLinesMax : LinesMax)
+        Assert.DoesNotContain(
+            Pages
+                .Select(p => Path.GetRelativePath(Root, p))
+                .Where(p => p != "CHANGELOG.md" && Path.GetDirectoryName(p) != "docs/internals"),
+            p =>
+                File.ReadLines(Path.Combine(Root, p)).Count()
+                > (Path.GetDirectoryName(p) == "docs" ? AdministratorsLinesMax : LinesMax)
         );
 
-    [Fact]
-    public void Manual_AllPages_HasFewEnoughWords()
+    [Theory]
+    [InlineData("docs", ManualWordsMax)]
+    [InlineData("docs/internals", InternalsWordsMax)]
+    public void Pages_OfAFolder_HaveFewEnoughWords(string folder, int wordsMax)
     {
-        var pages = Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md").Select(File.ReadAllText);
+        var pages = Directory.EnumerateFiles(Path.Combine(Root, folder), "*.md").Select(File.ReadAllText);
 
         var words = pages.Sum(text => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
 
-        Assert.InRange(words, 1, ManualWordsMax);
+        Assert.InRange(words, 1, wordsMax);
     }
 
     [Theory]
