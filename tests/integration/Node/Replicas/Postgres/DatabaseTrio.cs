@@ -16,7 +16,8 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 {
     public static readonly NodeId[] Names = [new("a"), new("b"), new("c")];
 
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(2);
+    /// <summary>As often as a daemon asks at most. Each report is a query.</summary>
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly ConcurrentDictionary<NodeId, TestNode> _nodes = [];
     private readonly CancellationTokenSource _end = new();
