@@ -66,11 +66,12 @@ internal static partial class Leftovers
     internal static void RemoveDirectory(string path)
     {
         foreach (
-            var line in File.ReadLines("/proc/self/mountinfo")
-                .Where(l => l.Contains($" {path}/", StringComparison.Ordinal))
+            var point in File.ReadLines("/proc/self/mountinfo")
+                .Select(l => l.Split(' ')[4])
+                .Where(point => $"{point}/".StartsWith($"{path}/", StringComparison.Ordinal))
                 .ToArray()
         )
-            _ = Unmount(line.Split(' ')[4], DetachMount);
+            _ = Unmount(point, DetachMount);
         try
         {
             Directory.Delete(path, recursive: true);

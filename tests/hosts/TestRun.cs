@@ -15,6 +15,9 @@ public sealed class TestRun : IAsyncDisposable
     /// tests would not answer meanwhile.</summary>
     private const int ThreadsMin = 32;
 
+    /// <summary>The databases of a run take some GiB at a time, and a tmpfs may have half of the memory.</summary>
+    private const long MemoryForFilesMin = 12L << 30;
+
     private const UnixFileMode OthersPass =
         UnixFileMode.UserRead
         | UnixFileMode.UserWrite
@@ -50,7 +53,7 @@ public sealed class TestRun : IAsyncDisposable
 
     /// <summary>Clears what dead runs have left, then sets the environment of everything that this process will
     /// start.</summary>
-    /// <param name="isMeasured">Everything runs with the usual options of the runtime.</param>
+    /// <param name="isMeasured">Everything runs on a disk, and with the usual options of the runtime.</param>
     public static async Task<TestRun> BeginAsync(CancellationToken cancellationToken, bool isMeasured = false)
     {
         await Leftovers.SweepAsync(cancellationToken);
@@ -58,6 +61,8 @@ public sealed class TestRun : IAsyncDisposable
             ThreadPool.SetMinThreads(ThreadsMin, ThreadsMin);
         var cleaner = StartCleaner();
         var directory = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), RunName.Own.ToString())).FullName;
+        if (!isMeasured)
+            await TryToKeepInMemoryAsync(directory, cancellationToken);
         File.SetUnixFileMode(directory, OthersPass);
         Environment.SetEnvironmentVariable("TMPDIR", directory);
         Environment.SetEnvironmentVariable("DRCM_HOME", Directory.CreateDirectory(Home).FullName);
@@ -72,6 +77,14 @@ public sealed class TestRun : IAsyncDisposable
         await _cleaner.StandardInput.WriteLineAsync();
         await _cleaner.WaitForExitAsync();
         _cleaner.Dispose();
+    }
+
+    /// <summary>On a common disk, the copies of one test's database delay the flushes of all other tests. A container
+    /// may refuse the mount even to root; the files then stay on the disk.</summary>
+    private static async Task TryToKeepInMemoryAsync(string directory, CancellationToken cancellationToken)
+    {
+        if (Environment.IsPrivilegedProcess && GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >= MemoryForFilesMin)
+            _ = await Tool.RunAsync(["mount", "-t", "tmpfs", "tests", directory], "", cancellationToken);
     }
 
     private static Process StartCleaner()
