@@ -23,8 +23,17 @@ internal static class CopiedDatabase
             mount --bind /var/spool/drcm/copied /var/copied
             [ ! -e {{Data}} ] || exit 0
             chown {{PostgresProgram.Account}} /var/copied
-            {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=peer --locale=C \
-                --encoding=UTF8 --username=postgres {{Data}}
+            # initdb takes a second, so the hosts with this number share its result.
+            empty={{Path.GetTempPath()}}empty-database-$1
+            (
+                flock 9
+                if [ ! -e "$empty" ]; then
+                    {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=peer --locale=C \
+                        --encoding=UTF8 --username=postgres /var/copied/empty
+                    rm -rf "$empty.new" && mv /var/copied/empty "$empty.new" && mv "$empty.new" "$empty"
+                fi
+            ) 9>"$empty.lock"
+            cp -a "$empty" {{Data}}
             echo 'host all postgres 10.88.0.0/24 trust' >>{{Data}}/pg_hba.conf
             cat >>{{Data}}/postgresql.conf <<.
             port = {{PostgresConnection.Port}}

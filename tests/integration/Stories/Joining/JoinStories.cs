@@ -260,10 +260,11 @@ public sealed class JoinStories
         Assert.Empty(await site.EventsAsync("join.refused"));
     }
 
+    [Timed]
     [Fact]
     public async Task Join_TcpPortOfTheNewHostIsClosed_LeavesNothingAndCanBeRepeated()
     {
-        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        await using var site = await JoinSite.StartAsync(2, Quick);
         await site.MustAsync(2, "echo mine >/etc/drcm/crontabs/jobs1; echo old >/var/spool/drcm/promises");
         await site.MustAsync(2, Firewall("tcp dport 53897 reject with tcp reset"));
         var line = $"{await site.InviteAsync()} --yes";
@@ -271,7 +272,7 @@ public sealed class JoinStories
         await site.RefusedAsync(2, line, "open TCP port 53897");
 
         Assert.Null(await site.StatusAsync(2));
-        Assert.Equal(JoinSite.File, site.Read(1, "cm.cfg"));
+        Assert.Equal(Quick, site.Read(1, "cm.cfg"));
         await site.MustAsync(2, $"nft delete table inet site; {line}");
         await site.UntilVotersAsync("node1", "node2");
     }

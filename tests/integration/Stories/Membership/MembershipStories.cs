@@ -99,6 +99,8 @@ public sealed class MembershipStories : IDisposable
         Assert.Contains("nothing was changed", applied.Errors, StringComparison.Ordinal);
     }
 
+    /// <summary>The command waits for a leader until its time is over.</summary>
+    [Timed]
     [Fact]
     public async Task Apply_NobodyLeads_ExitsWithThree()
     {

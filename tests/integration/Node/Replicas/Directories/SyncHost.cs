@@ -51,7 +51,8 @@ internal static class SyncHost
                 echo "10.88.0.$n $(cut -d' ' -f1,2 /etc/drcm/id_host.pub)"
             done >/etc/ssh/ssh_known_hosts
             /usr/sbin/sshd -f /dev/null -h /etc/drcm/id_host -o PidFile=/run/sshd.pid -o UsePAM=no -o StrictModes=no \
-                -o AuthorizedKeysFile=/etc/ssh/authorized_of_test -o PermitRootLogin=yes
+                -o AuthorizedKeysFile=/etc/ssh/authorized_of_test -o PermitRootLogin=yes \
+                -o KexAlgorithms=curve25519-sha256 # the default takes ten times as long
             # It goes to the background first, and writes this file when it listens.
             until [ -s /run/sshd.pid ]; do :; done
             """,
