@@ -200,32 +200,15 @@ public sealed class MembershipStories : IDisposable
             await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
     }
 
-    [Timed]
-    [Fact]
-    public async Task Witness_VotesAndRunsNothing()
-    {
-        _cluster.Timing = ClusterTiming.Loopback;
-        var text = _cluster.Text([1, 2, 3], witness: 3);
-        await StartAsync(text, 1, 2, 3);
-
-        _cluster.Kill(1);
-
-        var seen = await _cluster.UntilAsync(
-            2,
-            "n2 has taken over",
-            s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == "n2"),
-            Test
-        );
-        Assert.True(seen.Nodes.Single(n => n.Name == "n3") is { IsWitness: true, IsVoter: true });
-    }
-
     /// <summary>A witness has no guard, because it runs nothing that could outlive a lease. It gets a guard as soon as
     /// it may run resources.</summary>
     [Fact]
     public async Task Apply_WitnessBecomesANode_ItIsGuardedAndServes()
     {
         await StartAsync(_cluster.Text([1, 2, 3], witness: 3), 1, 2, 3);
-        Assert.Equal(ProtectionState.NotNeeded, GuardOf(await _cluster.Control(3).StatusAsync(Test)));
+        var before = await _cluster.Control(3).StatusAsync(Test);
+        Assert.Equal(ProtectionState.NotNeeded, GuardOf(before));
+        Assert.True(before.Nodes.Single(n => n.Name == "n3") is { IsWitness: true, IsVoter: true });
 
         var applied = await _cluster.ApplyAsync(through: 1, _cluster.Text([1, 2, 3]), Test);
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Drcm.Integration.Tests.Node.Host.Scripts;
-using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
@@ -92,13 +91,11 @@ public sealed class SiteStories : IDisposable
         Assert.All(status.Slots, s => Assert.Empty(s.Failures));
     }
 
-    /// <summary>Somebody works on the database. Meanwhile, the web server on the same node crashes, and then the whole
-    /// node.</summary>
-    [Timed]
+    /// <summary>Somebody works on the database. Meanwhile, the web server on the same node crashes. The scenario
+    /// <c>a_service_of_a_dead_node_waits</c> has the death of the whole node.</summary>
     [Fact]
-    public async Task MaintenanceOfAPart_ItIsLeftAlone_EverythingElseIsRepairedAndMoves()
+    public async Task MaintenanceOfAPart_ItIsLeftAlone_EverythingElseIsRepaired()
     {
-        _cluster.Timing = ClusterTiming.Loopback;
         await StartAsync(
             $"[CM_SERVICES]\ndb, db, {_host.Script}\nweb, web, {_host.Script}\n",
             "node_services = db, web\n",
@@ -121,21 +118,12 @@ public sealed class SiteStories : IDisposable
             s => s.Slots.Single(l => l.Nickname == "db").Halted is not null && _host.Runs(1, "web"),
             Test
         );
-        _cluster.Kill(1);
-        await _cluster.UntilAsync(3, "web has moved", s => OwnerOf(s, "web") == "n2" && _host.Runs(2, "web"), Test);
-        Assert.False(_host.Runs(2, "db"));
 
         var forecast = await _cluster.RunAsync(3, ["maintenance", "off", "db", "--dry-run"], Test);
-        Assert.Matches("start +service:db +n2", forecast.Output);
-        Assert.False(_host.Runs(2, "db"));
+        Assert.Matches("start +service:db +n1", forecast.Output);
+        Assert.Single(_host.Done, d => d.EndsWith("start db", StringComparison.Ordinal));
         await DoneAsync("maintenance", "off", "db");
-        await _cluster.UntilAsync(3, "db has moved", s => OwnerOf(s, "db") == "n2" && _host.Runs(2, "db"), Test);
-        Assert.Equal(
-            1,
-            _host.Done.Count(d =>
-                d.EndsWith("start db", StringComparison.Ordinal) && d.StartsWith("n1", StringComparison.Ordinal)
-            )
-        );
+        await _cluster.UntilAsync(3, "db runs again", _ => _host.Runs(1, "db"), Test);
     }
 
     /// <summary>An administrator works on a node and on a service for some seconds, and ends neither by hand.</summary>

@@ -15,7 +15,8 @@ internal static class DryRunVerb
             run.Write($"would be refused: {refusal.Sentence}");
     }
 
-    /// <summary><c>forecast three</c>: what <c>drcm config apply</c> announces for a file.</summary>
+    /// <summary><c>forecast three</c>: what <c>drcm config apply</c> announces for a file. <c>steps …</c>: the same
+    /// for a command.</summary>
     public static void WriteSteps(StoryRun run, Command command)
     {
         foreach (var step in After(run, command).Steps)

@@ -2,6 +2,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
@@ -137,6 +138,7 @@ internal static class Verbs
             },
         ["command"] = (run, words) => run.Tell(run.Cluster.Ask(Commands.Parse(run, words))),
         ["dry-run"] = (run, words) => DryRunVerb.Run(run, Commands.Parse(run, words)),
+        ["steps"] = (run, words) => DryRunVerb.WriteSteps(run, Commands.Parse(run, words)),
         ["forecast"] = (run, words) => DryRunVerb.WriteSteps(run, new Configure(StoryRun.Definition(words[0]))),
         ["why"] = (run, words) =>
             WhyVerb.Run(run, words[0], isPast: words is [_, "then"], isVerbose: words is not [_, "briefly"]),
@@ -146,6 +148,7 @@ internal static class Verbs
         ["disks"] = (run, _) => DiskVerb.Run(run),
         ["databases"] = (run, _) => PostgresVerb.Run(run),
         ["health"] = (run, _) => PostgresVerb.WriteHealth(run),
+        ["findings"] = (run, words) => WriteFindings(run, words[0]),
         ["event"] = (run, words) => RawEvents.Append(run, words),
     };
 
@@ -214,6 +217,13 @@ internal static class Verbs
                 copies[words[0]] = copy = new(words[0], run.Node(name));
             action(copy);
         }
+    }
+
+    /// <summary><c>findings service:web@n1</c>: what the leader's status reports about the slot.</summary>
+    private static void WriteFindings(StoryRun run, string slot)
+    {
+        foreach (var finding in Health.About(LeaderSight.Status(run, LeaderSight.Of(run)), slot))
+            run.Write($"{finding.Severity}: {finding.Text}");
     }
 
     /// <summary><c>quietly run</c>: carries out the verb without writing its events.</summary>
