@@ -41,6 +41,9 @@ public sealed class ForeignStories
         );
         Assert.Equal(3, (await RunAsync(cluster, $"{Script("queue")} status")).ExitCode);
         Assert.Equal(0, (await RunAsync(cluster, $"{Script("db")} stop")).ExitCode);
+        // A new daemon checks the service at once. A running one would do that only after 30 s.
+        await cluster.Daemons[2].KillAsync(Test);
+        await cluster.Daemons[2].StartAsync(Test);
 
         await cluster.UntilAllAsync(
             "the other runs at home",

@@ -63,8 +63,10 @@ public sealed class OwnTroubleStories : IDisposable
         Assert.True(status.Nodes.Single(n => n.Name == "n3").Incarnation > ahead + 1);
     }
 
+    /// <summary>The slots return 30 s after the last write error. The simulated cluster has that, in
+    /// <c>ClusterStories</c>.</summary>
     [Fact]
-    public async Task Spool_RefusesPromises_SlotsAreHandedOverInOrderAndComeBackWhenThereIsRoom()
+    public async Task Spool_RefusesPromises_SlotsAreHandedOverInOrderAndTheNodeNoticesWhenThereIsRoom()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         var text = _cluster.Text([1, 2, 3]);
@@ -81,7 +83,13 @@ public sealed class OwnTroubleStories : IDisposable
         await UntilAwayAsync();
         var events = (await _cluster.RunAsync(1, ["events", "tail", "-n", "100", "--node", "n3"], Test)).Output;
         disk.MakeRoom();
-        await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
+        await _cluster.UntilAsync(
+            1,
+            "the disk of n3 works again",
+            s => s.Nodes.Single(n => n.Name == "n3") is { IsTroubleOver: true } or { Standby: StandbyKind.None },
+            Test
+        );
+        await _cluster.UntilEqualAsync(Test);
 
         Assert.Contains(
             "No space left on device",
