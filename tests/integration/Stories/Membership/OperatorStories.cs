@@ -36,6 +36,7 @@ public sealed class OperatorStories : IDisposable
             s => s.Slots.Single(l => l.Nickname == "app3").Phase == SlotPhase.Unknown,
             Test
         );
+        await LeaderAnswersWhyAsync();
 
         var confirmed = await _cluster.RunAsync(
             2,
@@ -100,14 +101,9 @@ public sealed class OperatorStories : IDisposable
         await DoneAsync(2, "maintenance", "off");
     }
 
-    /// <summary>The answer names the node that has not heard the dead one.</summary>
-    [Timed]
-    [Fact]
-    public async Task Why_AskedOnAFollower_IsAnsweredByTheLeader()
+    /// <summary>Asks a follower about the dead n3. The answer names the node that has missed its keep-alives.</summary>
+    private async Task LeaderAnswersWhyAsync()
     {
-        _cluster.Timing = ClusterTiming.Loopback;
-        await StartAsync(_cluster.Text([1, 2, 3]));
-        _cluster.Kill(3);
         var seen = await _cluster.UntilAsync(
             1,
             "n3 is down",

@@ -24,6 +24,9 @@ public sealed class CutOffPrimaryStories
 
         await cut.Host.CutLinkAsync(LinkDirection.Both, Test);
 
+        await shop.Hosts.UntilAsync(cut, "it has no quorum", s => !s.Cluster.HasQuorum, Test);
+        var page = await ShopCluster.RunAsync(cut, "! drcm postgres status");
+        Assert.StartsWith($"NO QUORUM: {cut.Name} does not know", page, StringComparison.Ordinal);
         await UntilServerAsync(shop, cut, "t");
         await shop.UntilRowAsync(notBy: cut);
         await UntilStatusAsync(shop, cut, "accepts no writes");

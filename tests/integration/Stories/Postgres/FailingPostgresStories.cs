@@ -2,13 +2,12 @@ using System.Net.Sockets;
 using Drcm.Chaos.Databases;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Views.Status;
-using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
 /// <summary>A server of a replicated PostgreSQL fails or seems to, while its host and its daemon are well.</summary>
-[Timed]
+[Calm]
 public sealed class FailingPostgresStories
 {
     private const string Takeover = "database.takeover_begun";
@@ -21,6 +20,7 @@ public sealed class FailingPostgresStories
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     /// <summary>If only the main process hangs, the writer's session goes on committing.</summary>
+    [Timed]
     [Fact]
     public async Task Primary_Hangs_IsReplacedAndNoRowIsLost()
     {
@@ -46,24 +46,7 @@ public sealed class FailingPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
-    [Fact]
-    public async Task Status_PrimaryIsCutOff_DoesNotCallItThePrimary()
-    {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
-        await shop.BeginAsync();
-        var cut = await shop.UntilWholeAsync();
-
-        await cut.Host.CutLinkAsync(LinkDirection.Both, Test);
-
-        await shop.Hosts.UntilAsync(
-            "it has no quorum",
-            async _ => !(await shop.Hosts.StatusAsync(cut, Test)).Cluster.HasQuorum,
-            Test
-        );
-        var page = await ShopCluster.RunAsync(cut, "! drcm postgres status");
-        Assert.StartsWith($"NO QUORUM: {cut.Name} does not know", page, StringComparison.Ordinal);
-    }
-
+    [Timed]
     [Full]
     [Fact]
     public async Task Primary_HasTooManyClients_Stays()
@@ -101,6 +84,7 @@ public sealed class FailingPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
+    [Timed]
     [Full]
     [Fact]
     public async Task Primary_IsBusyOnAllCores_Stays()
@@ -133,7 +117,7 @@ public sealed class FailingPostgresStories
     [Fact]
     public async Task Move_PromotionFails_StatusHasTheReasonAndAnotherCopyContinues()
     {
-        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
         await shop.BeginAsync();
         await shop.UntilRowAsync();
         await ShopCluster.RunAsync(shop[2], RefuseNewWal);
@@ -145,6 +129,7 @@ public sealed class FailingPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
+    [Timed]
     [Full]
     [Fact]
     public async Task Takeover_PromotionFails_StatusHasTheReasonAndAnotherCopyContinues()

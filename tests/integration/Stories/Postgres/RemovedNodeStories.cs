@@ -73,10 +73,28 @@ public sealed class RemovedNodeStories
             File.ReadAllText(Path.Combine(node.Host.ConfigurationDirectory, "cm.cfg"));
     }
 
+    /// <summary>A refusal changes nothing, so one cluster serves for all of them.</summary>
     [Fact]
-    public async Task Remove_NoReplicaMayTakeOver_IsRefusedAndThePrimaryServesOn()
+    public async Task Remove_NoReplicaMayTakeOverOrTheClusterStops_IsRefusedAndNoRowIsLost()
     {
         await using var shop = await StartAsync();
+
+        await RemoveWithoutASuccessorAsync(shop);
+        await ShopCluster.RunAsync(shop[2], "drcm node activate node2; drcm node activate node3");
+        await shop.UntilWholeAsync();
+
+        await StopWhileRemoveAsksAsync(shop);
+        await RemoveWhileStoppedAsync(shop);
+        await ShopCluster.RunAsync(shop[2], "drcm cluster start --wait=false");
+        await shop.UntilWholeAsync();
+        await shop.UntilRowAsync();
+        await shop.NoRowIsLostAsync();
+
+        await StopWhileEditAsksAsync(shop);
+    }
+
+    private static async Task RemoveWithoutASuccessorAsync(ShopCluster shop)
+    {
         await ShopCluster.RunAsync(shop[2], "drcm node standby node2; drcm node standby node3");
 
         var refusal = await ShopCluster.RunAsync(shop[2], "! drcm node remove node1 --yes 2>&1");
@@ -86,50 +104,8 @@ public sealed class RemovedNodeStories
         Assert.Empty(await shop.EventsAsync("resource.stopped"));
     }
 
-    [Fact]
-    public async Task Remove_ClusterIsStopped_IsRefusedAndTheStartBringsTheDatabaseBack()
+    private static async Task StopWhileRemoveAsksAsync(ShopCluster shop)
     {
-        await using var shop = await StartAsync();
-        await ShopCluster.RunAsync(shop[2], "drcm cluster stop");
-
-        var refusal = await ShopCluster.RunAsync(shop[2], "! drcm node remove node1 --yes 2>&1");
-        await ShopCluster.RunAsync(shop[2], "drcm cluster start --wait=false");
-
-        Assert.Contains("node1 may have data that no other node has", refusal, StringComparison.Ordinal);
-        await shop.UntilRowAsync();
-        await shop.NoRowIsLostAsync();
-    }
-
-    [Fact]
-    public async Task Edit_DropsANodeAndTheClusterStopsWhileTheQuestionIsOpen_AsksAgain()
-    {
-        await using var shop = await StartAsync();
-
-        var said = await ShopCluster.RunAsync(
-            shop[2],
-            """
-            export -f drcm
-            export NO_COLOR=1 EDITOR="sed -i '/^nodename *= *node3/a node_is_active = 0'"
-            mkfifo /run/answer
-            SHELL=/bin/bash script -qfc 'drcm config edit' /dev/null <>/run/answer | while read -r line; do
-                echo "$line"
-                case $line in
-                +*node_is_active*) drcm cluster stop </dev/null; echo yes >/run/answer ;;
-                *'may have data'*) echo no >/run/answer ;;
-                esac
-            done
-            """
-        );
-
-        Assert.Contains("node3 may have data that no other node has", said, StringComparison.Ordinal);
-        Assert.DoesNotContain("is in force", said, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Remove_ClusterStopsWhileTheQuestionIsOpen_IsRefused()
-    {
-        await using var shop = await StartAsync();
-
         var said = await ShopCluster.RunAsync(
             shop[2],
             """
@@ -144,6 +120,35 @@ public sealed class RemovedNodeStories
 
         Assert.Contains("an operator stops the cluster", said, StringComparison.Ordinal);
         Assert.Contains("node1 may have data that no other node has", said, StringComparison.Ordinal);
+    }
+
+    private static async Task RemoveWhileStoppedAsync(ShopCluster shop)
+    {
+        var refusal = await ShopCluster.RunAsync(shop[2], "! drcm node remove node1 --yes 2>&1");
+
+        Assert.Contains("node1 may have data that no other node has", refusal, StringComparison.Ordinal);
+    }
+
+    private static async Task StopWhileEditAsksAsync(ShopCluster shop)
+    {
+        var said = await ShopCluster.RunAsync(
+            shop[2],
+            """
+            export -f drcm
+            export NO_COLOR=1 EDITOR="sed -i '/^nodename *= *node3/a node_is_active = 0'"
+            mkfifo /run/reply
+            SHELL=/bin/bash script -qfc 'drcm config edit' /dev/null <>/run/reply | while read -r line; do
+                echo "$line"
+                case $line in
+                +*node_is_active*) drcm cluster stop </dev/null; echo yes >/run/reply ;;
+                *'may have data'*) echo no >/run/reply ;;
+                esac
+            done
+            """
+        );
+
+        Assert.Contains("node3 may have data that no other node has", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("is in force", said, StringComparison.Ordinal);
     }
 
     private static async Task<ShopCluster> StartAsync()
