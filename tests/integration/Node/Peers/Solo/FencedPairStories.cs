@@ -99,9 +99,10 @@ public sealed class FencedPairStories : IDisposable
     public async Task CutFromEachOther_AgentThatLeavesTheHostRunning_NobodyGoesOnAlone()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        // With equal delays, node2 would wait another 10 s before its first attempt.
         await using var cluster = await ClusterOfHosts.StartAsync(
             ClusterTiming.Story,
-            Text(ClusterTiming.Story),
+            Text(ClusterTiming.Story).Replace("plug=node1", "plug=node1, delay=1", StringComparison.Ordinal),
             host => Prepare(host, StorageAgent + Agent),
             Test,
             hosts: 2,

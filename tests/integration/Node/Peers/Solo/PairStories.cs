@@ -54,7 +54,7 @@ public sealed class PairStories
     [Fact]
     public async Task NodeStoppedInOrder_TheOtherTakesOverAndKeepsWhatItHas()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(needsSilence: false);
         var stopped = cluster.Daemons[0];
         using var observer = cluster.Observe();
         Assert.Equal(0, await stopped.TerminateAsync(Test));
@@ -84,7 +84,7 @@ public sealed class PairStories
     [Fact]
     public async Task WitnessThenWorkerAddedAndRemovedWhileRunning_NothingIsRestarted()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(needsSilence: false);
         var (first, second) = (cluster.Daemons[0], cluster.Daemons[1]);
         var before = await cluster.StatusAsync(first, Test);
         foreach (var third in new[] { ThirdNode.Witness, ThirdNode.Worker })
@@ -192,7 +192,8 @@ public sealed class PairStories
     }
 
     /// <summary>A new pair with everything at home, in which either node may continue alone.</summary>
-    private static async Task<ClusterOfHosts> StartAsync()
+    /// <param name="needsSilence">A node is to continue alone because the other host does not answer.</param>
+    private static async Task<ClusterOfHosts> StartAsync(bool needsSilence = true)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var cluster = await ClusterOfHosts.StartAsync(
@@ -208,6 +209,8 @@ public sealed class PairStories
         return await cluster.ReadyAsync(async () =>
         {
             await UntilWellAsync(cluster);
+            if (!needsSilence)
+                return;
             // Silence counts only after the other node has answered on the way to the arbitrator (T1). A new daemon
             // asks once in each D.
             var well = cluster.Network.Now;
