@@ -153,11 +153,14 @@ public sealed class AddressStories
     }
 
     /// <summary>A floating address is on the interface of a node that does not own it, which must not last.</summary>
+    [Fact]
+    public Task AddressLeftByAnEarlierLife_SweptWhenTheDaemonStarts() => SweepAsync(isBootedAnew: false);
+
     [Timed]
-    [Theory]
-    [InlineData("eth0", false)]
-    [InlineData("eth0", true)]
-    public async Task AddressLeftByAnEarlierLife_SweptWhenTheDaemonStarts(string device, bool isBootedAnew)
+    [Fact]
+    public Task AddressLeftByAnEarlierLife_SweptWhenTheHostBoots() => SweepAsync(isBootedAnew: true);
+
+    private static async Task SweepAsync(bool isBootedAnew)
     {
         // A host that has booted is admitted only after D.
         await using var cluster = await UsualCluster.StartAsync(
@@ -173,7 +176,7 @@ public sealed class AddressStories
         }
         Assert.Equal(
             0,
-            (await other.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", device], Test)).ExitCode
+            (await other.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", "eth0"], Test)).ExitCode
         );
         await other.StartAsync(Test);
         await cluster.UntilAsync(

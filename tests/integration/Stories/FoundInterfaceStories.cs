@@ -7,17 +7,18 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>Addresses whose rows have no netmask and no interface.</summary>
-[Timed]
+[Calm]
 public sealed class FoundInterfaceStories
 {
     private static readonly IPAddress Web = TestNetwork.FloatingAddress(1);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    [Timed]
     [Fact]
     public async Task Address_OwnersDaemonIsKilledAndReturns_IsInTheNetworkOfOneHostAtATime()
     {
-        await using var cluster = await StartAsync($"web, {Web}, nodes=all");
+        await using var cluster = await StartAsync($"web, {Web}, nodes=all", ClusterTiming.Story);
         await cluster.UntilAtHomeAsync(Test);
         var (home, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
         using var observer = cluster.Observe();
@@ -55,10 +56,11 @@ public sealed class FoundInterfaceStories
             && status.Links.Any(l => l.Problem == "node1 has no address in the network of 10.99.0.50");
     }
 
+    [Timed]
     [Fact]
     public async Task SeveralAddresses_OwnersDaemonIsKilled_GuardRemovesOneAndTheBackupTakesTheOther()
     {
-        await using var cluster = await StartAsync("web, '10.98.0.50|10.99.0.50', nodes=all");
+        await using var cluster = await StartAsync("web, '10.98.0.50|10.99.0.50', nodes=all", ClusterTiming.Story);
         var (home, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
         await ClusterOfHosts.RunSiteAsync(home.Host, "ip address add 10.99.0.1/24 dev eth0", Test);
         await cluster.UntilAllAsync("node1 runs it", s => s.Slots is [{ IsRunning: true, Owner: "node1" }], Test);
@@ -157,13 +159,15 @@ public sealed class FoundInterfaceStories
     private static async Task<string> AddressesAsync(HostDaemon on, string device) =>
         (await on.Host.RunAsync(["ip", "-o", "address", "show", "dev", device], Test)).Output;
 
-    private static Task<ClusterOfHosts> StartAsync(string row)
+    private static Task<ClusterOfHosts> StartAsync(string row) => StartAsync(row, ClusterTiming.Calm);
+
+    private static Task<ClusterOfHosts> StartAsync(string row, ClusterTiming timing)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var nodes = Enumerable
             .Range(1, ClusterConfiguration.Nodes)
             .Select(n => $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n");
-        var text = $"[CM_SERVER]\nhttp_port = 0\n{ClusterTiming.Story.Lines}\n[CM_IPADDRS]\n{row}\n";
-        return ClusterOfHosts.StartAsync(ClusterTiming.Story, text + string.Concat(nodes), _ => { }, Test);
+        var text = $"[CM_SERVER]\nhttp_port = 0\n{timing.Lines}\n[CM_IPADDRS]\n{row}\n";
+        return ClusterOfHosts.StartAsync(timing, text + string.Concat(nodes), _ => { }, Test);
     }
 }

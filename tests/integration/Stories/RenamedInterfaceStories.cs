@@ -7,27 +7,30 @@ namespace Drcm.Integration.Tests.Stories;
 
 /// <summary>The interface with a floating address gets another name, as by a late udev rule. The keep-alives use
 /// another network.</summary>
-[Timed]
+[Calm]
 public sealed class RenamedInterfaceStories
 {
     private static readonly IPAddress Web = TestNetwork.FloatingAddress(1);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>The daemon removes the address, or its guard does. If the host also has the address as its own on the
-    /// loopback interface, that one stays.</summary>
-    [Theory]
-    [InlineData(false, "lo")]
-    [InlineData(true)]
-    public async Task InterfaceOfTheOwner_Renamed_AddressIsRemovedThereAndTheNextNodeServes(
-        bool isDaemonKilled,
-        params string[] own
-    )
+    /// <summary>The host also has the address as its own on the loopback interface, and that one stays.</summary>
+    [Fact]
+    public Task InterfaceOfTheOwner_Renamed_AddressIsRemovedThereAndTheNextNodeServes() =>
+        RenameAsync(isDaemonKilled: false, "lo");
+
+    [Timed]
+    [Fact]
+    public Task InterfaceOfTheOwner_RenamedAndTheDaemonIsKilled_TheGuardRemovesTheAddress() =>
+        RenameAsync(isDaemonKilled: true);
+
+    private static async Task RenameAsync(bool isDaemonKilled, params string[] own)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        var timing = isDaemonKilled ? ClusterTiming.Story : ClusterTiming.Calm;
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story,
-            Configuration,
+            timing,
+            Configuration(timing),
             _ => { },
             Test,
             hosts: 3,
@@ -68,13 +71,11 @@ public sealed class RenamedInterfaceStories
     private static async Task RunAsync(HostDaemon daemon, string text) =>
         Assert.Equal(0, (await daemon.Host.RunAsync(["bash", "-euc", text], Test)).ExitCode);
 
-    private static string Configuration =>
+    private static string Configuration(ClusterTiming timing) =>
         $"""
             [CM_SERVER]
             http_port = 0
-            keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
-            dead_node_count = {ClusterTiming.Story.DeadCount}
-            election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+            {timing.Lines}
             [CM_IPADDRS]
             web, {Web}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
             {Node(1, "node_floating_ip_addrs = web")}

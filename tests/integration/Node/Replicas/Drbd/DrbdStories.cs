@@ -10,7 +10,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Node.Replicas.Drbd;
 
 /// <summary>Real daemons, and a disk that a stand-in for DRBD keeps on two of their hosts.</summary>
-[Timed]
+[Calm]
 public sealed class DrbdStories : IDisposable
 {
     private readonly DrbdHosts _drbd = new("node1", "node2");
@@ -19,10 +19,11 @@ public sealed class DrbdStories : IDisposable
 
     public void Dispose() => _drbd.Dispose();
 
+    [Timed]
     [Fact]
     public async Task PowerCut_OfTheOwner_TheOtherCopyTakesOverWithoutFencing()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(ClusterTiming.Story);
 
         _drbd["node1/off"] = "";
         await cluster.Daemons[0].Host.PowerOffAsync(Test);
@@ -43,10 +44,11 @@ public sealed class DrbdStories : IDisposable
         Assert.Equal(("Primary", "Secondary"), (_drbd["node1/role"], _drbd["node2/role"]));
     }
 
+    [Timed]
     [Fact]
     public async Task PeerLost_ThenTheOwnerDies_NobodyMountsTheOlderCopyBeforeAnOperatorAcceptsTheLoss()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(ClusterTiming.Story);
 
         _drbd["cut"] = "";
         var fenced = await cluster.Daemons[0].Host.RunAsync([$"{_drbd.Programs}/drbdadm", "lose-peer", "r0"], Test);
@@ -66,10 +68,11 @@ public sealed class DrbdStories : IDisposable
         );
     }
 
+    [Timed]
     [Fact]
     public async Task AcceptLoss_DrbdHasMarkedTheCopy_LiftsTheMarkAndTheCopyTakesOver()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(ClusterTiming.Story);
 
         // The secondary stops in order, and DRBD calls no handler.
         (_drbd["node1/peer-disk"], _drbd["cut"], _drbd["node2/disk"]) = ("Outdated", "", "Outdated");
@@ -85,10 +88,11 @@ public sealed class DrbdStories : IDisposable
         Assert.Equal(("Primary", "UpToDate"), (_drbd["node2/role"], _drbd["node2/disk"]));
     }
 
+    [Timed]
     [Fact]
     public async Task Cable_OfTheOwner_ItsWritesStayFrozenAndTheOtherCopyTakesOver()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(ClusterTiming.Story);
         var owner = cluster.Daemons[0].Host;
 
         await owner.CutLinkAsync(LinkDirection.Both, Test);
@@ -106,7 +110,7 @@ public sealed class DrbdStories : IDisposable
     [Fact]
     public async Task Move_OfAFullDiskWhileTheOtherCopyIsSynchronised_IsPossibleOnlyAfterwards()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(ClusterTiming.Calm);
         var filled = await cluster.Daemons[0].Host.RunAsync(["sh", "-c", "cat /dev/zero >/var/disk1/filling"], Test);
         Assert.Contains("No space left", filled.Output, StringComparison.Ordinal);
 
@@ -130,7 +134,7 @@ public sealed class DrbdStories : IDisposable
     [Fact]
     public async Task Apart_BothCopiesWereWritten_StatusNamesBothAndNothingMoves()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync(ClusterTiming.Calm);
         var token = Disk(await cluster.StatusAsync(cluster.Daemons[0], Test))!.Token;
 
         (_drbd["node1/out-of-sync"], _drbd["node2/out-of-sync"], _drbd["split"]) = ("36", "40", "");
@@ -149,13 +153,13 @@ public sealed class DrbdStories : IDisposable
     }
 
     /// <summary>Returns when the disk is mounted on node1, and the log knows that DRBD asks drcm.</summary>
-    private async Task<ClusterOfHosts> StartAsync()
+    private async Task<ClusterOfHosts> StartAsync(ClusterTiming timing)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         _drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
         _drbd["handler"] = $"DOTNET_ROOT={HostDaemon.DotnetRoot} exec {TestPrograms.Cli} drbd fence-peer";
         var configuration = ClusterConfiguration
-            .Text(ClusterTiming.Story)
+            .Text(timing)
             .Replace(
                 "[CM_FILESYSTEMS]\n",
                 "[CM_FILESYSTEMS]\ndisk1, drbd:r0, /var/disk1, /etc/drcm/resources/nfs.sh --type tmpfs "
@@ -170,7 +174,7 @@ public sealed class DrbdStories : IDisposable
             ", node1:disk1"
         );
         var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story,
+            timing,
             configuration,
             _ => { },
             Test,
