@@ -114,6 +114,11 @@ public sealed class OwnHost
     /// <param name="unfit">Copies that cannot do what the log orders.</param>
     public void DatabasesSeen(ImmutableArray<ReplicaReport> databases, ImmutableArray<UnfitReport> unfit)
     {
+        foreach (var seen in databases)
+        {
+            if (Databases.Any(former => former.Database == seen.Database && former.Role != seen.Role))
+                _reconciler.RoleChanged(seen.Database);
+        }
         Databases = [.. databases.Take(ReplicaReport.CountMax)];
         _unfitReplicas = unfit;
     }

@@ -37,6 +37,18 @@ public partial class Reconciler
         return mustRelease && resource.Phase != LocalPhase.Absent;
     }
 
+    /// <summary>The server of a database has another role. A look only reads the last poll of that server, so the look
+    /// after the end of its process may have come too early. Outside a maintenance, the leader acts on the new role.
+    /// </summary>
+    internal void RoleChanged(string database)
+    {
+        foreach (var resource in Awake)
+        {
+            if (resource.IsMaintained && resource.Id.Kind.IsDatabase() && resource.Id.Nickname == database)
+                LookAgain(TimeSpan.Zero, resource.Id);
+        }
+    }
+
     /// <summary>Looks at a resource in maintenance. Only scripts that start nothing are called.</summary>
     private void LookAfter(LocalResource resource, ReconcilerInput input, SlotState? slot)
     {
@@ -82,6 +94,7 @@ public partial class Reconciler
         if (result.Outcome == ActionOutcome.Succeeded)
         {
             Find(resource, action, effects);
+            ConfirmAfterEnd(resource, now);
         }
         else if (
             resource.Phase is LocalPhase.Stopping or LocalPhase.Unknown

@@ -34,6 +34,18 @@ public class MaintenanceStories
         Assert.Contains("service:db does not run any more: somebody has stopped it during the maintenance", node.Notes);
     }
 
+    /// <summary>The first look after the end of a process comes before the service is gone.</summary>
+    [Fact]
+    public void MemberStopsSlowly_IsReportedAsStoppedWithinSeconds()
+    {
+        var node = Maintained(Group);
+        node.EndProcess(Database);
+        node.Run();
+        node.Running.Remove("postgresql");
+        Pass(node, TimeSpan.FromSeconds(4));
+        Assert.Equal(HaltCause.ByHand, node.Reports[0].Halt?.Cause);
+    }
+
     /// <summary>What an administrator has restarted counts as running, without a start or a failure.</summary>
     [Fact]
     public void MemberRestartedByHand_IsAdoptedAfterwards()

@@ -3,6 +3,7 @@ using Drcm.Simulation.Cluster.Postgres;
 using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Xunit;
@@ -111,6 +112,30 @@ public sealed class StatementTests
         var world = Holds(new ClusterOptions { Nodes = 3 }.StoryOf(1) with { Steps = steps, Snapshots = 0 });
 
         Assert.Contains("outage", world.Statements!.Counts.Keys);
+    }
+
+    /// <summary>The daemon learns of the end of the process before its slow poll has seen the server stop.</summary>
+    [Fact]
+    public void Status_PrimaryIsStoppedByHandInMaintenance_SaysSoWithTheNextPoll()
+    {
+        var world = new World(1, DatabaseCluster.Of(3, hasWitness: true), Checked);
+        var primary = world.Hosts[new NodeId("n1")];
+        Do("+4000 maintain n1 - 1", "+500 slow-copy n1 - 8000", "+0 stop-by-hand n1 - 1");
+
+        Assert.True(world.RunUntil(() => !primary.Copy!.IsPrimary, TimeSpan.FromSeconds(8)), world.Story);
+        world.RunFor(TimeSpan.FromMilliseconds(100));
+
+        var slot = world.Statements!.StatusOf(primary).Slots.Single(s => s.Resource == $"{DatabaseCluster.Id}");
+        Assert.Equal(HaltCause.ByHand, slot.Halted?.Cause);
+
+        void Do(params string[] lines)
+        {
+            foreach (var step in lines.Select(FaultStep.Parse))
+            {
+                world.RunFor(step.After);
+                FaultVerbs.Do(world, step);
+            }
+        }
     }
 
     [Fact]
