@@ -26,7 +26,7 @@ internal sealed class OwnReadiness
         var logged = known?.Unfit ?? Unfitness.None;
         if (logged.IsEmpty && _found is not { IsEmpty: false })
             return [];
-        var found = _found ?? logged.Keys.Where(UnfitNode.IsOfReadiness).Select(what => new UnfitReport(what, ""));
+        var found = _found ?? logged.Keys.Where(LastsUntilLook).Select(what => new UnfitReport(what, ""));
         var kept = found
             .Where(u => !runs(u.What))
             .GroupBy(u => HostFault.Of(u.What) is null)
@@ -36,4 +36,8 @@ internal sealed class OwnReadiness
             .Select(u => u with { Why = "" })
             .Concat(kept.Where(u => !logged.ContainsKey(u.What)).Take(1));
     }
+
+    /// <summary>Which nodes a leader does not hear follows from the keep-alives, and no look finds that.</summary>
+    private static bool LastsUntilLook(string what) =>
+        UnfitNode.IsOfReadiness(what) && HostFault.Of(what) is not { Kind: HostFaultKind.Unheard };
 }

@@ -105,6 +105,10 @@ public sealed class ReadinessTests
         Assert.Empty(own.Reports(known, _ => false));
     }
 
+    [Fact]
+    public void Reports_BeforeTheFirstLook_UnheardNodeIsNotRepeatedFromTheLog() =>
+        Assert.Empty(new OwnReadiness().Reports(Logged("unheard:n1"), _ => false));
+
     [Theory]
     [InlineData("clock", HealthLevel.Degraded, "The clock of n2 differs: so; let all nodes follow a time server")]
     [InlineData("service:web", HealthLevel.Degraded, "n2 could not take over service:web: so; drcm config check on n2")]
