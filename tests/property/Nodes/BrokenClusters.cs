@@ -16,8 +16,14 @@ public sealed class BrokenClusters
 
     public static TheoryData<string> Breaks => [.. ClusterBreaks.All.Keys];
 
+    /// <summary>Variants that share their story and their other rules need only one run.</summary>
     public static TheoryData<string> Directed =>
-        [.. ClusterBreaks.All.Where(b => b.Value.Story is not null).Select(b => b.Key)];
+        [
+            .. ClusterBreaks
+                .All.Where(b => b.Value.Story is not null)
+                .DistinctBy(b => (b.Value.Story, b.Value.Behind))
+                .Select(b => b.Key),
+        ];
 
     [Theory]
     [MemberData(nameof(Breaks))]

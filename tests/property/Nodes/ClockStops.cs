@@ -14,11 +14,13 @@ public sealed class ClockStops
 
     private const int Seeds = 5;
 
+    private static readonly Lazy<TimeSpan> WithAllRules = new(() => Longest(WorldRules.All));
+
     [Fact]
     public void Wake_NetworkIsCalm_OverlapsForOneIntervalARoundTripAndSAtMost()
     {
         var timing = WorldCluster.Of(3).Timing;
-        var longest = Longest(WorldRules.All);
+        var longest = WithAllRules.Value;
         Assert.InRange(longest, World.Step, timing.KeepAliveInterval + RoundTripMax + timing.StopBudget);
     }
 
@@ -27,7 +29,7 @@ public sealed class ClockStops
     public void Wake_NobodyHeedsRefusals_OverlapsLongerThanWithThem() =>
         Assert.True(
             Longest(WorldRules.All with { Protocol = ProtocolRules.All with { RefusalReleases = false } })
-                > Longest(WorldRules.All)
+                > WithAllRules.Value
         );
 
     private static TimeSpan Longest(WorldRules rules)

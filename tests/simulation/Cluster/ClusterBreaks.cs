@@ -54,7 +54,7 @@ internal static class ClusterBreaks
                 {
                     Guard = GuardRules.All with { KillsStarts = false },
                 },
-                10
+                14
             )
             {
                 Story = "slow-start",
@@ -64,7 +64,7 @@ internal static class ClusterBreaks
                 Story = "no-guard",
             },
             ["no-gate"] = new(WorldRules.All with { HasGate = false }, 18),
-            ["no-deadline-timer"] = new(WithoutTimerAndGate)
+            ["no-deadline-timer"] = new(WithoutTimerAndGate, 19)
             {
                 Story = "no-deadline-timer",
                 Behind = WorldRules.All with { HasGate = false },
@@ -83,7 +83,7 @@ internal static class ClusterBreaks
                 Story = "cut-off",
                 Behind = WithoutGuard,
             },
-            ["not-introduced"] = Of(ReconcilerRules.All with { IntroducesFirst = false }, 62),
+            ["not-introduced"] = Of(ReconcilerRules.All with { IntroducesFirst = false }, 66),
             ["starts-without-a-guard"] = new(
                 WorldRules.All with
                 {
@@ -111,12 +111,12 @@ internal static class ClusterBreaks
             {
                 Story = "row-changed",
             },
-            ["begins-beside-what-is-left"] = new(WorldRules.All with { EndsUnfinished = false })
+            ["begins-beside-what-is-left"] = new(WorldRules.All with { EndsUnfinished = false }, 3)
             {
                 Story = "killed-at-work",
             },
             ["group-out-of-order"] = Of(ReconcilerRules.All with { KeepsOrder = false }, 2),
-            ["group-on-two-nodes"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetGroups }, 2),
+            ["group-on-two-nodes"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetGroups }, 4),
             ["neighbours-tied-together"] = new(WorldRules.All with { Decisions = WrongTransitions.TieNeighbours }, 5),
             ["comes-before-what-it-needs"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetNeeds }, 5),
             ["stopped-before-it-is"] = Of(ReconcilerRules.All with { ReportsAfterStop = false }, 3),
@@ -135,7 +135,7 @@ internal static class ClusterBreaks
             },
             ["lease-longer-than-d"] = Of(ProtocolRules.All with { LeaseFits = false }, "cut-off"),
             ["lease-of-one-voter"] = Of(ProtocolRules.All with { MajorityLease = false }, "cut-off"),
-            ["lease-from-arrival"] = Of(ProtocolRules.All with { LeaseFromSendTime = false }, "lease-from-arrival"),
+            ["lease-from-arrival"] = Of(ProtocolRules.All with { LeaseFromSendTime = false }, "lease-from-arrival", 5),
             ["acknowledges-the-expired"] = Of(
                 ProtocolRules.All with
                 {
@@ -145,7 +145,7 @@ internal static class ClusterBreaks
                 5
             ),
             ["lag-expired-at-once"] = Of(ProtocolRules.All with { LagSafe = false }, "lag"),
-            ["promise-not-kept"] = Of(ProtocolRules.All with { PromiseKept = false }, "promise-not-kept"),
+            ["promise-not-kept"] = Of(ProtocolRules.All with { PromiseKept = false }, "promise-not-kept", 5),
             ["promise-per-incarnation"] = Of(
                 ProtocolRules.All with
                 {
@@ -156,7 +156,7 @@ internal static class ClusterBreaks
             ),
             ["readmits-holders"] = Of(LyingLeaders.ReadmitsHolders, "back-and-still-holding"),
             ["every-start-is-a-boot"] = Of(WrongTransitions.EveryStartIsABoot, "started-again-while-stopping"),
-            ["replaced-spool-votes"] = new(WorldRules.All with { TellsSpools = false }) { Story = "spool-lost" },
+            ["replaced-spool-votes"] = new(WorldRules.All with { TellsSpools = false }, 5) { Story = "spool-lost" },
             ["removed-at-once"] = Of(WrongTransitions.RemovesAtOnce, "removed-and-back"),
             ["keeps-in-maintenance"] = new(
                 WithoutGuard with
@@ -274,7 +274,7 @@ internal static class ClusterBreaks
             {
                 Story = "recovered-on-a-former-primary",
             },
-            ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 24)
+            ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 29)
             {
                 Story = "the-lost-primary-returns",
             },
@@ -298,7 +298,7 @@ internal static class ClusterBreaks
             ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
             ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(81),
             ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
-            ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
+            ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(3),
             ["only-the-first-push-keeps"] = new(
                 WorldRules.All with
                 {

@@ -97,7 +97,7 @@ internal sealed class World
 
     public WorldRules Rules { get; }
 
-    public SortedDictionary<NodeId, WorldHost> Hosts { get; } = [];
+    public SortedList<NodeId, WorldHost> Hosts { get; } = [];
 
     /// <summary>The log of the newest generation.</summary>
     public WorldLog Log { get; private set; }

@@ -25,7 +25,7 @@ internal sealed class WorldLog
     [];
     private readonly List<(LogIndex Expected, EventBatch Batch)> _inherited = [];
     private readonly List<(TimeSpan At, WorldHost From, long Life, LogStep Step)> _changes = [];
-    private readonly SortedDictionary<NodeId, string> _members = [];
+    private readonly SortedList<NodeId, string> _members = [];
     private readonly HashSet<(SlotId Slot, LogIndex Token, NodeId Owner)> _assigned = [];
     private NodeId? _leader;
     private TimeSpan _electionAt = TimeSpan.FromMilliseconds(600);

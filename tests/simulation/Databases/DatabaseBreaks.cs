@@ -8,7 +8,7 @@ internal static class DatabaseBreaks
     public static SortedDictionary<string, DatabaseBreak> All { get; } =
         new(StringComparer.Ordinal)
         {
-            ["entry"] = new(DatabaseRules.All with { Entry = false }),
+            ["entry"] = new(DatabaseRules.All with { Entry = false }, 61),
             ["cover"] = new(DatabaseRules.All with { Cover = false }),
             ["force"] = new(DatabaseRules.All with { Force = false }, 1735),
             ["flush"] = new(DatabaseRules.All with { Flush = false }, 91),
@@ -18,7 +18,7 @@ internal static class DatabaseBreaks
             ["fresh"] = new(DatabaseRules.All with { Fresh = false }, 2802),
             ["flushed"] = new(DatabaseRules.All with { Flushed = false }, 9989),
             ["whole"] = new(DatabaseRules.All with { Whole = false }),
-            ["enough"] = new(DatabaseRules.All with { Enough = false }),
+            ["enough"] = new(DatabaseRules.All with { Enough = false }, 29),
             ["ahead"] = new(DatabaseRules.All with { Ahead = false }),
             ["timeline"] = new(DatabaseRules.All with { Timeline = false }, 3401),
             ["last"] = new(DatabaseRules.All with { Last = false }),
@@ -28,7 +28,7 @@ internal static class DatabaseBreaks
             ["target"] = new(DatabaseRules.All with { Target = false }, 732),
             ["empty"] = new(DatabaseRules.All with { Empty = false }),
             ["closed"] = new(DatabaseRules.All with { Closed = false }, 200_084),
-            ["early"] = new(DatabaseRules.All with { Early = false }, DatabaseRun.FirstWithEarlySuccessors),
+            ["early"] = new(DatabaseRules.All with { Early = false }, 200_037),
             ["past"] = new(DatabaseRules.All with { Past = false }, DatabaseRun.FirstWithEarlySuccessors),
             ["shown"] = new(DatabaseRules.All with { Shown = false }, 201_350),
             ["copies"] = new(DatabaseRules.All with { Copies = false }),

@@ -5,9 +5,13 @@ internal static class DiskBreaks
 {
     private const ulong SeedsMax = 5_000;
 
-    /// <summary>The first seed that is known to lose a write without the index. That is rare, so the search begins
-    /// there.</summary>
-    private const ulong SeedOfIndex = 1091;
+    /// <summary>The first seed that is known to lose a write, where that is rare. The search begins there.</summary>
+    private static readonly Dictionary<string, ulong> KnownSeeds = new(StringComparer.Ordinal)
+    {
+        ["index"] = 1091,
+        ["token"] = 50,
+        ["fit"] = 1315,
+    };
 
     public static SortedDictionary<string, DiskRules> All { get; } =
         new(StringComparer.Ordinal)
@@ -25,7 +29,7 @@ internal static class DiskBreaks
     /// <summary>A seed that loses a write; null: none does.</summary>
     public static (ulong Seed, string How)? FirstLoss(string name)
     {
-        for (var seed = name == "index" ? SeedOfIndex : 1; seed <= SeedsMax; seed++)
+        for (var seed = KnownSeeds.GetValueOrDefault(name, 1UL); seed <= SeedsMax; seed++)
         {
             if (new DiskRun(seed, All[name]).Run() is { Length: > 0 } loss)
                 return (seed, loss);

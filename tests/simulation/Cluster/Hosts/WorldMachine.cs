@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Reconciliation;
@@ -8,6 +9,10 @@ namespace Drcm.Simulation.Cluster.Hosts;
 /// them. Scripts continue when the daemon ends.</summary>
 internal sealed class WorldMachine(World world, WorldHost host)
 {
+    /// <summary>The results of <see cref="ThingOf"/>. Each step needs them, and an identity parses its address or path.
+    /// </summary>
+    private static readonly ConditionalWeakTable<ResourceDefinition, string> Things = [];
+
     private readonly List<WorldScript> _scripts = [];
     private readonly List<Affliction> _troubles = [];
     private readonly SortedSet<ResourceId> _vanished = [];
@@ -15,7 +20,7 @@ internal sealed class WorldMachine(World world, WorldHost host)
 
     /// <summary>What runs on this host, by its identity (<see cref="ThingOf"/>), with the row that started it. The
     /// nickname may belong to another resource now.</summary>
-    private readonly SortedDictionary<string, ResourceDefinition> _present = new(StringComparer.Ordinal);
+    private readonly SortedList<string, ResourceDefinition> _present = new(StringComparer.Ordinal);
 
     /// <param name="Works">The action reports a failure, but does its work.</param>
     private sealed record Affliction(ResourceId Resource, ActionKind Kind, TimeSpan Until, bool Works);
@@ -35,9 +40,11 @@ internal sealed class WorldMachine(World world, WorldHost host)
     public bool IsAtWork => _scripts.Exists(s => !s.IsInProcess);
 
     public static string ThingOf(ResourceDefinition row) =>
-        row is ApplicationDefinition application
-            ? $"application:{row.Id.Nickname} {application.StartProgram}"
-            : row.Identity;
+        Things.GetValue(row, static row =>
+            row is ApplicationDefinition application
+                ? $"application:{row.Id.Nickname} {application.StartProgram}"
+                : row.Identity
+        );
 
     /// <summary>True: the resource has ended by itself, and the daemon may not know that yet.</summary>
     public bool HasVanished(ResourceId resource) => _vanished.Contains(resource);
