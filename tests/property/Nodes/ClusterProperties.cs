@@ -25,9 +25,11 @@ public sealed class ClusterProperties
     public static TheoryData<string> Kept =>
         [.. Directory.EnumerateFiles(Folder(), "*.txt").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal)];
 
+    /// <summary>New seeds try what the status says in <c>.ci/full</c>, so that a rare finding fails no other
+    /// change.</summary>
     [FsCheck.Xunit.Property(MaxTest = Histories)]
     public FsCheck.Property AtMostOneOwnerPerResource_ThenEverySlotOwned() =>
-        Prop.ForAll(Stories, story => Violation(story).Length == 0);
+        Prop.ForAll(Stories, story => Violation(story, WorldRules.All).Length == 0);
 
     /// <summary>Nodes are upgraded one by one while faults happen. The new features are enabled only after the last
     /// one.</summary>
@@ -73,7 +75,7 @@ public sealed class ClusterProperties
         var recovered = 0;
         for (ulong seed = 1; seed <= Recoveries; seed++)
         {
-            var run = new ClusterRun(ClusterStory.OfLostMajority(seed, nodes: null), WorldRules.All).Run(
+            var run = new ClusterRun(ClusterStory.OfLostMajority(seed, nodes: null), WorldRules.WithWords).Run(
                 mustSettle: true
             );
             Assert.True(run.Violation.Length == 0, $"{run.Violation}\n{run.Story}");
@@ -106,6 +108,6 @@ public sealed class ClusterProperties
     private static string Folder([CallerFilePath] string here = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", "testdata", "stories"));
 
-    private static string Violation(ClusterStory story) =>
-        new ClusterRun(story, WorldRules.All).Run(mustSettle: true).Violation;
+    private static string Violation(ClusterStory story, WorldRules? rules = null) =>
+        new ClusterRun(story, rules ?? WorldRules.WithWords).Run(mustSettle: true).Violation;
 }

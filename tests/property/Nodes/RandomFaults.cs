@@ -22,7 +22,7 @@ public sealed class RandomFaults
         {
             var run = new ClusterRun(
                 ClusterStory.Of(seed, nodes: null, new ClusterOptions().Faulty),
-                WorldRules.All
+                WorldRules.WithWords
             ).Run(mustSettle: true);
             Assert.True(run.Violation.Length == 0, $"seed {seed}: {run.Violation}\n{run.World.Story}\n{run.Story}");
         }

@@ -1,5 +1,3 @@
-using Drcm.Simulation.Cluster.Statements;
-
 namespace Drcm.Simulation.Cluster;
 
 /// <summary>The command line of the whole-cluster simulation.</summary>
@@ -17,7 +15,8 @@ internal static class ClusterCommand
         Runs whole clusters of the real node cores and guards under virtual time, one for each seed, under crashes,
         freezes, cuts, loss, skewed clocks, failing scripts, full disks and operators' commands, and checks that
         nothing exclusive is ever active twice; then everything is healed, and every slot must be owned within its
-        time budget. --minutes: how long faults go on. --brief: a line for each violation, and no stop at the first.
+        time budget. The status of random nodes is compared with the world all the time, and must be HEALTHY in the end.
+        --minutes: how long faults go on. --brief: a line for each violation, and no stop at the first.
         --pair: two nodes without a witness that may go on alone: three in four ask a gateway, the fourth has fence
         agents.
         --upgraded: every node begins with an earlier release, and is upgraded in the midst of the faults: with the
@@ -32,9 +31,9 @@ internal static class ClusterCommand
         --directories: a replicated directory; no push may destroy a write without setting it aside. Not with
         --upgraded, --recovered, --databases or --disks.
         --sites: two sites and a witness, up to 30 ms apart; sites and their link fail. Not with another kind.
-        --words: compares the status of random nodes with the world. The runs stay the same.
-        --lasting: the same with other faults: one lasts, then hosts fail together. Also tries margins, forecasts
-        and remedies. Not with --upgraded or --recovered.
+        --lasting: other faults: one lasts, then hosts fail together. Also tries margins, forecasts and remedies.
+        Not with --upgraded or --recovered.
+        --words: has no effect. The status is always checked, except with --break.
         --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant
         must be caught by its own story, and --break all does this for every variant.
@@ -71,12 +70,10 @@ internal static class ClusterCommand
                 case "--directories":
                     options = options with { HasDirectory = true };
                     break;
-                case "--words" or "--lasting":
-                    options = options with
-                    {
-                        Rules = options.Rules with { Statements = new StatementRules { SamplesPerSecond = 1 } },
-                        IsLasting = options.IsLasting || args[i] == "--lasting",
-                    };
+                case "--lasting":
+                    options = options with { IsLasting = true };
+                    break;
+                case "--words":
                     break;
                 case "--digests":
                     printsDigests = true;

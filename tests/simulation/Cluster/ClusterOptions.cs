@@ -30,7 +30,7 @@ internal sealed record ClusterOptions
 
     public string? Break { get; init; }
 
-    public WorldRules Rules { get; init; } = WorldRules.All;
+    public WorldRules Rules { get; init; } = WorldRules.WithWords;
 
     /// <summary>The cluster is a pair, and either node may continue alone.</summary>
     public bool IsPair { get; init; }
@@ -81,6 +81,7 @@ internal sealed record ClusterOptions
     public string Again =>
         $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
         + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
+        + $"{(HasDirectory ? " --directories" : "")}{(IsLasting ? " --lasting" : "")}"
         + $"{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
         + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
         + $"{(Break is null ? "" : $" --break {Break}")}";

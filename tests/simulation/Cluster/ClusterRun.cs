@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
@@ -95,15 +96,18 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
             + (World.IsPair ? PairMax : TimeSpan.Zero)
             + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero)
             + (World.HasData ? DatabaseMax : TimeSpan.Zero);
+        var reader = World.Statements is { } checks ? new StatusOperator(World, checks) : null;
         TimeSpan? since = null;
         // A node may have been given up wrongly just before, which takes up to 2 D to show. So the cluster must stay
         // settled for that long.
         var isSettled = World.RunUntil(
             () =>
-                (since = IsSettled() ? since ?? World.Now : null) is { } at
+                (since = IsSettled(reader) ? since ?? World.Now : null) is { } at
                 && World.Now - at > World.InForce.Timing.DeadAfter * 2,
             budget + (World.Definition.Timing.DeadAfter * 2)
         );
+        if (reader is { IsDone: false })
+            reader.ExpectWell();
         if (!isSettled)
             World.Fail(
                 $"not every slot is owned {budget.TotalSeconds:0.0} s after everything was healed: {Unsettled()}"
@@ -122,15 +126,21 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
             .ToArray();
         if (moved.Length > 0)
             World.Fail($"settled, and yet moved: {string.Join(", ", moved)}");
-        World.Statements?.ExpectNoDoubt();
+        reader?.ExpectWell();
     }
 
-    private bool IsSettled()
+    /// <param name="reader">Has to reach HEALTHY first, without knowing the world. Null: the status is not checked.
+    /// </param>
+    private bool IsSettled(StatusOperator? reader)
     {
-        Undo();
+        if (reader is { IsDone: false })
+            reader.Advance();
+        else
+            Undo();
         var isDiskSettled = World.Drbd?.Operator.IsSettled() != false;
         return World.Database?.Operator.IsSettled() != false
             && isDiskSettled
+            && reader is not { IsDone: false }
             && World.Log.Leader is not null
             && World.Hosts.Values.All(h => h.IsTakingPart && !h.IsFencing)
             && World.Truth.Nodes.Values.All(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None })

@@ -131,10 +131,8 @@ internal sealed class ClusterSimulation(ClusterOptions options)
 
     private void Tell(ClusterRun run)
     {
-        var (seed, again) = (run.Story.Seed, (options.HasDirectory ? " --directories" : "") + options.Again);
-        if (options.Rules.Statements is not null)
-            again += options.IsLasting ? " --lasting" : " --words";
-        Console.WriteLine($"seed {seed}: {run.Violation} (again: cluster --seeds {seed}..{seed}{again})");
+        var seed = run.Story.Seed;
+        Console.WriteLine($"seed {seed}: {run.Violation} (again: cluster --seeds {seed}..{seed}{options.Again})");
         if (options.IsBrief)
             return;
         foreach (var line in run.World.Story.Split('\n'))

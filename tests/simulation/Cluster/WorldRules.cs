@@ -12,6 +12,9 @@ internal sealed record WorldRules
 {
     public static WorldRules All { get; } = new();
 
+    /// <summary>All rules, and the checks of what drcm says, as the command line has them.</summary>
+    public static WorldRules WithWords { get; } = new() { Statements = new StatementRules { SamplesPerSecond = 1 } };
+
     public ProtocolRules Protocol { get; init; } = ProtocolRules.All;
 
     public ReconcilerRules Reconciler { get; init; } = ReconcilerRules.All;

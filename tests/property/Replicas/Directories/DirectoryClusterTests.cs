@@ -21,7 +21,7 @@ public sealed class DirectoryClusterTests
                     .StoryOf(seed)
                     .ToString()
             );
-            var run = new ClusterRun(story, WorldRules.All).Run(mustSettle: true);
+            var run = new ClusterRun(story, WorldRules.WithWords).Run(mustSettle: true);
             Assert.True(run.Violation.Length == 0, $"{run.Violation}; cluster --directories --seeds {seed}..{seed}");
             kept += run.World.Directory!.Kept;
         }

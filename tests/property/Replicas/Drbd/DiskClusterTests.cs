@@ -22,7 +22,7 @@ public sealed class DiskClusterTests
                     .StoryOf(seed)
                     .ToString()
             );
-            var run = new ClusterRun(story, WorldRules.All).Run(mustSettle: true);
+            var run = new ClusterRun(story, WorldRules.WithWords).Run(mustSettle: true);
             Assert.True(run.Violation.Length == 0, $"seed {seed}: {run.Violation}\n{run.World.Story}\n{story}");
             Assert.True(run.World.Drbd!.Writes.Count > 0, $"seed {seed}: no write was acknowledged");
         }

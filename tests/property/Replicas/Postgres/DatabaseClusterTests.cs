@@ -17,7 +17,7 @@ public sealed class DatabaseClusterTests
     {
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
-            var run = new ClusterRun(Options.StoryOf(seed), WorldRules.All).Run(mustSettle: true);
+            var run = new ClusterRun(Options.StoryOf(seed), WorldRules.WithWords).Run(mustSettle: true);
             Assert.True(run.Violation.Length == 0, $"seed {seed}: {run.Violation}\n{run.World.Story}\n{run.Story}");
             Assert.True(run.World.Database!.Rows.Count > 0, $"seed {seed}: no row was acknowledged");
         }

@@ -85,9 +85,8 @@ public sealed class StatementTests
     public void Run_SeedWithTheSamplesOfTheCommandLine_Holds(int seed, bool hasDisk)
     {
         var story = new ClusterOptions { HasDisk = hasDisk, HasDatabase = !hasDisk }.StoryOf((ulong)seed);
-        var rules = WorldRules.All with { Statements = new StatementRules { SamplesPerSecond = 1 } };
 
-        var run = new ClusterRun(story, rules).Run(mustSettle: true);
+        var run = new ClusterRun(story, WorldRules.WithWords).Run(mustSettle: true);
 
         Assert.True(run.Violation.Length == 0, run.World.Story);
     }
@@ -161,12 +160,15 @@ public sealed class StatementTests
         Assert.InRange(timer.Read(world.Now)["group:shop"].TotalSeconds, 7, 9);
     }
 
+    /// <summary>Afterwards, the operator follows the status in one run, and knows the log in the other.</summary>
     [Fact]
-    public void Run_WithAndWithoutTheChecks_IsTheSame()
+    public void Run_WithAndWithoutTheChecks_IsTheSameUntilTheFaultsEnd()
     {
         var story = new ClusterOptions { HasDatabase = true, Faulty = TimeSpan.FromSeconds(5) }.StoryOf(5);
 
-        Assert.Equal(new ClusterRun(story, WorldRules.All).Run(mustSettle: true).World.Story, Holds(story).Story);
+        Assert.Equal(With(WorldRules.All), With(Checked));
+
+        string With(WorldRules rules) => new ClusterRun(story, rules).Run(mustSettle: false).World.Story;
     }
 
     private static World Holds(ClusterStory story)

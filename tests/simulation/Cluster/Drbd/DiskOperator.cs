@@ -69,8 +69,6 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
         Reconnect();
         if (world.Log.Leader is null)
             return "a leader";
-        if (!world.Truth.Maintained.IsEmpty)
-            world.Log.Ask(new SwitchPartMaintenance([.. world.Truth.Maintained.Keys], IsOn: false));
         if (!drbd.Copies.All(c => c.Kernel is { IsConnected: true, IsWhole: true }))
             return "DRBD to make the copies equal";
         if (DiskCluster.RecordIn(world.Truth).Outdated is { IsEmpty: false } outdated)

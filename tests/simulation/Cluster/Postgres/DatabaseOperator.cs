@@ -83,8 +83,6 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
     {
         if (world.Log.Leader is not { } id || world.Hosts[id] is not { Core: { } core } leader)
             return "a leader";
-        if (!world.Truth.Maintained.IsEmpty)
-            world.Log.Ask(new SwitchPartMaintenance([.. world.Truth.Maintained.Keys], IsOn: false));
         if (CanonicalText.Render(world.InForce) != CanonicalText.Render(world.Definition))
         {
             leader.Submit(WorldCluster.Configure(world.Definition));

@@ -74,6 +74,11 @@ internal static class StatementBreaks
             ),
             ["outage-from-its-event"] = ("outage", "network-outage", new() { CountsTimeBeforeEvents = false }),
             ["blames-the-disk"] = ("cause", "broken-link-and-loss", Nodes(node => node with { Trouble = node.Doubt })),
+            ["standby-without-a-remedy"] = (
+                "not healthy",
+                "wish-and-remedy",
+                new() { Remedy = finding => finding.Code == "standby" ? "" : finding.Remedy }
+            ),
             ["remedy-for-another-node"] = (
                 "remedy",
                 "wish-and-remedy",
