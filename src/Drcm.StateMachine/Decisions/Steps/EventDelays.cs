@@ -22,10 +22,11 @@ internal static class EventDelays
 
     /// <summary>The time since a node fell silent that is back after a reboot. It makes the majority itself. If the
     /// quorum has just returned, most voters may have been off too, so one is enough.</summary>
-    public static TimeSpan OfReboot(ClusterState state, LeaderView view, NodeState node)
+    /// <param name="before">The state before this decision, which may introduce several nodes.</param>
+    public static TimeSpan OfReboot(ClusterState before, ClusterState state, LeaderView view, NodeState node)
     {
         var (deadAfter, voters) = (state.Definition!.Timing.DeadAfter, state.Majority - 1);
-        if (view.LeadingFor < deadAfter)
+        if (view.LeadingFor < deadAfter || HaveRebootsCostQuorum(before, view))
             voters = Math.Min(voters, Suspicion.Of(state, view, node).By.Length);
         return node.Status == NodeStatus.Up && ExpiredFor(state, view, node, voters) is { Ticks: > 0 } age
             ? age + deadAfter
@@ -41,6 +42,14 @@ internal static class EventDelays
         && state.Voters.Any(voter =>
             !view.Reports.ContainsKey(voter) && state.Nodes.GetValueOrDefault(voter)?.Status == NodeStatus.Up
         );
+
+    /// <summary>Whether the voters without a new boot are no majority. That also shows if the first entry of a new
+    /// leader has taken longer than D.</summary>
+    private static bool HaveRebootsCostQuorum(ClusterState state, LeaderView view) =>
+        state.Voters.Count(voter =>
+            !view.Reports.TryGetValue(voter, out var heard)
+            || heard.Report.BootId == state.Nodes.GetValueOrDefault(voter)?.BootId
+        ) < state.Majority;
 
     /// <summary>The time since so many voters have expired the node; zero: fewer have. A voter that has started after
     /// the fault knows no time, and the others decide.</summary>

@@ -11,6 +11,7 @@ internal static class Introduce
 {
     public static void Run(Plan plan, LeaderView view)
     {
+        var before = plan.State;
         foreach (var (id, heard) in view.Reports)
         {
             if (!heard.IsFresh || heard.Report.Node != id)
@@ -38,7 +39,10 @@ internal static class Introduce
             plan.Emit(
                 new NodeStarted(id, heard.Report.Incarnation, heard.Report.BootId, heard.Report.Identity)
                 {
-                    Delay = node.BootId == heard.Report.BootId ? default : EventDelays.OfReboot(plan.State, view, node),
+                    Delay =
+                        node.BootId == heard.Report.BootId
+                            ? default
+                            : EventDelays.OfReboot(before, plan.State, view, node),
                 },
                 $"drcmd on {id} started {what}{OtherSpool(node, heard.Report)}{KilledAtDeadline(heard.Report)}"
             );
