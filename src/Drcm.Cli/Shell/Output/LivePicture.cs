@@ -58,7 +58,7 @@ internal sealed class LivePicture : IDisposable
     private string[] Lines(IRenderable picture, (int Width, int Height) size)
     {
         using var text = new StringWriter();
-        var console = _terminal.Draw(text, isAnsi: true);
+        var console = Terminal.Draw(text, isAnsi: true, _terminal.HasColour);
         console.Profile.Width = size.Width;
         console.Profile.Height = size.Height;
         console.Write(picture);

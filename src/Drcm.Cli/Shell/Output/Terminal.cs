@@ -95,15 +95,15 @@ internal abstract class Terminal
     }
 
     /// <summary>Creates the console on which tables and pages are drawn.</summary>
-    public IAnsiConsole Draw() => Draw(Out, IsPerson);
+    public IAnsiConsole Draw() => Draw(Out, IsPerson, HasColour);
 
     /// <param name="isAnsi">The output understands escape sequences.</param>
-    public IAnsiConsole Draw(TextWriter output, bool isAnsi) =>
+    public static IAnsiConsole Draw(TextWriter output, bool isAnsi, bool hasColour = false) =>
         AnsiConsole.Create(
             new AnsiConsoleSettings
             {
                 Ansi = isAnsi ? AnsiSupport.Yes : AnsiSupport.No,
-                ColorSystem = HasColour ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
+                ColorSystem = hasColour ? ColorSystemSupport.Standard : ColorSystemSupport.NoColors,
                 Interactive = InteractionSupport.No,
                 Out = new AnsiConsoleOutput(output),
             }

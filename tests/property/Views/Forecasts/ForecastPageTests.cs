@@ -42,9 +42,7 @@ public sealed class ForecastPageTests
                 "service:both n2 n1",
                 "1 other stays where it is.",
             ],
-            output
-                .ToString()
-                .Split('\n')
+            page.Split('\n')
                 .Where(l => l.Length > 0)
                 .SkipWhile(l => !l.Contains("AFTERWARDS", StringComparison.Ordinal))
                 .Select(l => string.Join(' ', l.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
