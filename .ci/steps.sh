@@ -9,13 +9,17 @@ results=$PWD/artifacts/$(basename "$0")
 packaged=$PWD/artifacts/package/bin
 releases=${DRCM_RELEASES:-../shared/releases}
 busy=()
+# The steps in their order, and how many seconds each may take on two cores. The step "all" is the whole run.
+budgets=()
 
 # What tests would skip without.
 tools=(iproute2 nftables util-linux procps iputils-ping kmod e2fsprogs tzdata curl make man-db shellcheck
     gcc libc6-dev dpkg-dev rpm prometheus chromium rsync openssh-server opensmtpd postgresql resource-agents
     nginx mariadb-server redis-server bird2 jq apparmor systemd psmisc pgbackrest pgbouncer acl attr)
 
-say() { printf '[%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
+minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
+
+say() { echo "[$(minutes "$SECONDS")] $*"; }
 
 # lacks_recordings TEST: the test needs the recorded days of earlier releases, which a clone cannot build.
 lacks_recordings() { [[ $1 = *ReleaseFixtureTests.* ]] && ! compgen -G "$releases/*/cluster.tar.gz" >/dev/null; }
@@ -55,9 +59,11 @@ install() {
         DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# One compiler process for all projects, which ends before anything is tested.
+# One compiler process for all projects, which ends before anything is tested. The solution leaves the benchmarks out
+# of a debug build, because no test needs them.
 build() {
-    UseSharedCompilation=true dotnet build Drcm.sln -v quiet &&
+    local -x UseSharedCompilation=true
+    dotnet build Drcm.sln -v quiet && dotnet build bench/Drcm.Bench --no-dependencies -v quiet &&
         dotnet build-server shutdown --vbcscompiler >/dev/null
 }
 
@@ -68,6 +74,7 @@ step() {
     mkdir -p "$results/$name"
     DRCM_RESULTS=$results/$name "$@" >"$results/$name/output" 2>&1 || code=$?
     echo "$code" >"$results/$name/exit"
+    echo $((SECONDS - began)) >"$results/$name/seconds"
     say "$name: $([ "$code" = 0 ] && echo ok || echo "FAILED with $code") after $((SECONDS - began)) s"
     return "$code"
 }
@@ -84,17 +91,18 @@ program() { dotnet run --no-build --project "tests/$1" -- "${@:2}"; }
 # tests PROJECT OPTION...: the options are xunit's. It is a failure if they choose no test.
 tests() { program "$@" -noColor -noLogo && grep -q '' "$DRCM_RESULTS"/*.tsv; }
 
-# timed_stories NAME OPTION...: three stories at a time, and beside them the log's elections. They all mostly wait.
+# timed_stories NAME OPTION...: four stories at a time, and beside them the log's elections. They all mostly wait.
 timed_stories() {
     in_background try "$1-log" tests consensus -trait tier=timed "${@:2}"
     local log=$!
-    try "$1" tests integration -trait tier=timed -maxThreads 3 "${@:2}"
+    try "$1" tests integration -trait tier=timed -maxThreads 4 "${@:2}"
     wait "$log"
 }
 
+# As on a server, the load has a lower priority than the daemons.
 start_busy_loops() {
     for _ in 1 2 3 4; do
-        in_background sh -c 'while :; do :; done'
+        in_background nice sh -c 'while :; do :; done'
         busy+=("$!")
     done
 }
@@ -107,6 +115,19 @@ end_busy_loops() {
 
 # may_be_left_out STEP RESULT TEST REASON: whether a test that was skipped or not judged leaves the run green.
 may_be_left_out() { return 1; }
+
+# A report only: the speed of a machine must not fail a run.
+show_budgets() {
+    [ "${#budgets[@]}" -gt 0 ] || return 0
+    local entry name budget took
+    printf '%-14s %6s %6s\n' step took budget
+    for entry in "${budgets[@]}"; do
+        name=${entry%=*} budget=${entry#*=} took=$SECONDS
+        [ "$name" = all ] || took=$(cat "$results/$name/seconds" 2>/dev/null) || continue
+        printf '%-14s %6s %6s%s\n' "$name" "$(minutes "$took")" "$(minutes "$budget")" \
+            "$( ((took <= budget)) || echo "  over")"
+    done
+}
 
 # Says what took longest and what went wrong, closes with the sum of all steps, and exits.
 finish() {
@@ -139,6 +160,7 @@ finish() {
         tail -n 60 "$folder/output" | cut -c 1-250
     done
     say "finished"
+    show_budgets
     echo "$passed passed, $failed failed, $skipped skipped"
     exit $((failed > 0))
 }
