@@ -193,6 +193,8 @@ internal sealed class TestDatabase : IAsyncDisposable
         {
             foreach (var process in processes)
                 _ = Posix.Kill(process, Posix.SigKill);
+            // Each list reads all of /proc, which would take the processor from those that have to end.
+            SpinWait.SpinUntil(() => processes.All(id => ProcessStat.Of(id) is not { IsAlive: true }), Wait.Limit);
         }
         // A server that is killed leaves a System V segment, of which a machine has only some thousands.
         if (
