@@ -86,8 +86,7 @@ internal sealed class MemberHost(TestHost host) : IDisposable
     public Task RemountAsync(bool isReadOnly, CancellationToken cancellationToken) =>
         MustAsync($"mount -o remount,{(isReadOnly ? "ro" : "rw")} {Disk}", cancellationToken);
 
-    /// <summary>Starts the member with a slightly higher priority (needs root), so that a build on the same machine
-    /// does not make it look dead. Does nothing while a member runs.</summary>
+    /// <summary>Does nothing while a member runs.</summary>
     public async Task StartAsync(IEnumerable<MemberHost> members, string breakName, CancellationToken cancellationToken)
     {
         await _changing.WaitAsync(cancellationToken);
@@ -106,9 +105,6 @@ internal sealed class MemberHost(TestHost host) : IDisposable
                     "env",
                     "DOTNET_EnableDiagnostics=0",
                     $"DOTNET_ROOT={DotnetRoot}",
-                    "nice",
-                    "-n",
-                    "-10",
                     Path.Combine(AppContext.BaseDirectory, "Drcm.Simulation"),
                     LinearMember.Verb,
                     Name,

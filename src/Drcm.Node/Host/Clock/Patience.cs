@@ -9,11 +9,11 @@ internal static class Patience
     /// <summary>The longest of these times is minutes, and must still end.</summary>
     private const int FactorMax = 100;
 
-    /// <summary>1, unless <c>DRCM_PATIENCE</c> is a greater whole number.</summary>
-    public static int Factor { get; } =
-        int.TryParse(Environment.GetEnvironmentVariable(Variable), CultureInfo.InvariantCulture, out var factor)
-            ? Math.Clamp(factor, 1, FactorMax)
-            : 1;
+    public static int Factor { get; } = FactorOf(Environment.GetEnvironmentVariable(Variable));
 
     public static TimeSpan For(TimeSpan usual) => usual * Factor;
+
+    /// <summary>1, unless the value of the variable is a greater whole number.</summary>
+    internal static int FactorOf(string? value) =>
+        int.TryParse(value, CultureInfo.InvariantCulture, out var factor) ? Math.Clamp(factor, 1, FactorMax) : 1;
 }
