@@ -27,17 +27,13 @@ lacks_recordings() { [[ $1 = *ReleaseFixtureTests.* ]] && ! compgen -G "$release
 begin() {
     rm -rf "$results"
     mkdir -p "$results"
-    trap end_jobs EXIT
+    trap 'end_jobs; set_share "$usual_share"' EXIT
 }
 
-# with_fair_share COMMAND...: a kernel with automatic groups gives each session the same share of the processors. Each
-# script and each process of PostgreSQL is a session, but the tests and all their daemons are one, and would starve.
-with_fair_share() {
-    local group=/proc/$$/autogroup former=0
-    { read -r _ _ former <"$group" && echo -10 >"$group"; } 2>/dev/null || :
-    "$@"
-    { echo "$former" >"$group"; } 2>/dev/null || :
-}
+# A kernel with automatic groups gives each session the same share of the processors. Each script and each process of
+# PostgreSQL is a session, but the tests and all their daemons are one, and would starve. The share is a nice value.
+usual_share=$(cut -d ' ' -f 3 /proc/$$/autogroup 2>/dev/null || :)
+set_share() { { echo "$1" >/proc/$$/autogroup; } 2>/dev/null || :; }
 
 # Each job is a process group, so that its children end with it.
 in_background() {
