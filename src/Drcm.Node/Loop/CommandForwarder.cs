@@ -25,6 +25,12 @@ internal sealed class CommandForwarder
     /// <summary>Pause before the leader is asked again, if it was just elected or is about to lose its role.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>How long the answer waits for this node's own copy of the entry. That usually takes
+    /// milliseconds.</summary>
+    private static readonly TimeSpan OwnCopyTimeout = Patience.For(TimeSpan.FromSeconds(0.5));
+
+    private static readonly TimeSpan OwnCopyPace = TimeSpan.FromMilliseconds(2);
+
     private readonly string _self;
     private readonly IReplicatedLog _log;
     private readonly IPeerRequests _peers;
@@ -82,6 +88,8 @@ internal sealed class CommandForwarder
                     var answer = await SendAsync(leader, actor, request, command, timeout.Token);
                     if (answer.Outcome == CommandOutcome.Unknown)
                         return await FindOutAsync(command, answer, cancellationToken);
+                    if (answer.Outcome == CommandOutcome.Committed)
+                        await UntilAppliedAsync(answer.Index, cancellationToken);
                     if (answer.Outcome != CommandOutcome.NotLeading)
                         return answer;
                     wasSent = false;
@@ -155,6 +163,14 @@ internal sealed class CommandForwarder
         {
             return Unknown(e.Message);
         }
+    }
+
+    /// <summary>The next command of a script may begin with this node's status, which should show this one.</summary>
+    private async Task UntilAppliedAsync(long index, CancellationToken cancellationToken)
+    {
+        var end = MonotonicClock.Now + OwnCopyTimeout;
+        while (_loop.State.Version.Value < index && MonotonicClock.Now < end)
+            await Task.Delay(OwnCopyPace, cancellationToken);
     }
 
     /// <summary>Answers another node that asks this one as the leader.</summary>
