@@ -38,7 +38,14 @@ internal sealed class TemporaryDirectory : IDisposable
             // A process that has ended and is not yet reaped has no command line, and writes nothing.
             SpinWait.SpinUntil(() => !IsGuardHere(id), TimeSpan.FromSeconds(10));
         }
-        Directory.Delete(Root, recursive: true);
+        try
+        {
+            Directory.Delete(Root, recursive: true);
+        }
+        catch (IOException)
+        {
+            // A process that an ended daemon had just started still writes here. Both go with the run.
+        }
     }
 
     private bool IsGuardHere(int id)
