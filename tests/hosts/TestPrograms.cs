@@ -6,7 +6,7 @@ public static class TestPrograms
 {
     public const string PatienceVariable = "DRCM_PATIENCE";
 
-    /// <summary>The longest stretched timeout that a story meets still ends within <see cref="Wait.Limit"/>.</summary>
+    /// <summary>A status then has 50 s, which is still well within <see cref="Wait.Limit"/>.</summary>
     private const int CalmPatience = 10;
 
     private static readonly string Directory = Environment.GetEnvironmentVariable("DRCM_PROGRAMS")
