@@ -17,9 +17,12 @@ public static class FeatureLevel
     /// <summary>Level of 2.0.0 of commit a082b0a6.</summary>
     public const int Fourth = 4;
 
-    /// <summary>Level of this release.</summary>
+    /// <summary>Level of 2.0.0 of commit 1fe58019.</summary>
     public const int Fifth = 5;
 
+    /// <summary>Level of this release.</summary>
+    public const int Sixth = 6;
+
     /// <summary>The newest level that this release knows.</summary>
-    public const int Newest = Fifth;
+    public const int Newest = Sixth;
 }
