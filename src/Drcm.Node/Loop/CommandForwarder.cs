@@ -42,6 +42,9 @@ internal sealed class CommandForwarder
         Call.Serve(peers, AnswerAsync, why => CommandAnswer.Refused(RefusalCode.Invalid, why));
     }
 
+    /// <summary>The clock of the wait for this node's own copy of an entry.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Answers within <see cref="ControlProtocol.CommandTimeout"/>, or slightly later.</summary>
     /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
     /// <returns>Null: there is no leader.</returns>
@@ -168,9 +171,9 @@ internal sealed class CommandForwarder
     /// <summary>The next command of a script may begin with this node's status, which should show this one.</summary>
     private async Task UntilAppliedAsync(long index, CancellationToken cancellationToken)
     {
-        var end = MonotonicClock.Now + OwnCopyTimeout;
-        while (_loop.State.Version.Value < index && MonotonicClock.Now < end)
-            await Task.Delay(OwnCopyPace, cancellationToken);
+        var began = Time.GetTimestamp();
+        while (_loop.State.Version.Value < index && Time.GetElapsedTime(began) < OwnCopyTimeout)
+            await Task.Delay(OwnCopyPace, Time, cancellationToken);
     }
 
     /// <summary>Answers another node that asks this one as the leader.</summary>

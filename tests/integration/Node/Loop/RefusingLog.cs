@@ -9,7 +9,7 @@ internal sealed class RefusingLog : IReplicatedLog
 
     public List<long> Asked { get; } = [];
 
-    public Leadership Leadership => default;
+    public Leadership Leadership { get; init; }
 
     public LogRole Role => LogRole.Voter;
 
