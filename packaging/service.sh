@@ -75,7 +75,7 @@ drcm_installed() {
 # The daemon hands over first; then its guard has nothing left to do.
 drcm_removing() {
     if drcm_systemd; then
-        for unit in $(systemctl list-units --plain --no-legend 'drcm-witness@*.service' | cut -d ' ' -f 1) drcm.service drcm-guard.service drcm-postgres.service drcm-drbd.service; do
+        for unit in $(systemctl list-units --plain --no-legend 'drcm-witness@*.service' | cut -d ' ' -f 1) drcm.service drcm-guard.service drcm-postgres.service 'drcm-postgres-disk@*.service' drcm-drbd.service; do
             systemctl --quiet stop "$unit" || true
         done
         # The daemon has made this one, for the order of stops.

@@ -41,6 +41,7 @@ public sealed class InstallTests : IDisposable
         "/usr/lib/systemd/system/drcm-witness@.service",
         "/usr/lib/systemd/system/drcm.service",
         "/usr/lib/systemd/system/drcm-postgres.service",
+        "/usr/lib/systemd/system/drcm-postgres-disk@.service",
         "/usr/lib/systemd/system/drcm_server.service",
         "/usr/lib/systemd/system/drcmd-guard.service",
         "/usr/lib/systemd/system/drcmd-witness@.service",

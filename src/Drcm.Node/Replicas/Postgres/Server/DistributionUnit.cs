@@ -23,19 +23,19 @@ internal static class DistributionUnit
     public static bool IsMasked(string unit) => new FileInfo($"/etc/systemd/system/{unit}").LinkTarget == "/dev/null";
 
     /// <summary>Unmasks a unit, which must be one that drcm has masked. A failure is only logged.</summary>
-    public static async Task UnmaskAsync(ReplicaContext context, string unit)
+    public static Task UnmaskAsync(ReplicaContext context, string unit) =>
+        TellSystemdAsync(context, ["systemctl", "unmask", "--", unit], $"{unit} stays masked");
+
+    /// <summary>Runs a command. A failure is only logged, with its consequence.</summary>
+    public static async Task TellSystemdAsync(ReplicaContext context, ImmutableArray<string> words, string consequence)
     {
         try
         {
-            _ = await DatabasePrograms.RunHereAsync(
-                ["systemctl", "unmask", "--", unit],
-                Timeout,
-                CancellationToken.None
-            );
+            _ = await DatabasePrograms.RunHereAsync(words, Timeout, CancellationToken.None);
         }
         catch (DatabaseException e)
         {
-            context.Notice($"{context.Database}: {unit} stays masked: {e.Message}");
+            context.Notice($"{context.Database}: {consequence}: {e.Message}");
         }
     }
 
