@@ -136,6 +136,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
                 LogHandoverCut(HandoverMax.TotalSeconds);
             parts.FloatingAddresses.RemoveGate();
             await ResignAsync();
+            await parts.Databases.UntilRestartedAsync();
         }
         await parts.Control.StopAsync(cancellationToken);
         await _stopping.CancelAsync();

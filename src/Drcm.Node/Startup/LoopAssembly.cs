@@ -75,6 +75,7 @@ internal sealed class LoopAssembly
         links.Changed = seen => loop.Notice((host, now) => host.LinksSeen(now, seen));
         checks.Changed = results => loop.Notice((host, _) => host.ChecksSeen(results));
         databases.Changed = (reports, unfit) => loop.Notice((host, _) => host.DatabasesSeen(reports, unfit));
+        databases.Polled = database => loop.Notice((host, now) => host.DatabasePolled(now, database));
         databases.Running = (database, server) => exits.Follow(database, [server]);
         actions.Aliases.Changed = units => loop.Notice((host, _) => host.UnitsSeen(units));
         exits.Ended = resource =>

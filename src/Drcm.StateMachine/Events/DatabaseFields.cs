@@ -81,6 +81,7 @@ internal static class DatabaseFields
             Backups = f.HasValue(r?.Backups is not null) ? f.Part(r?.Backups, Backups) : null,
             RecoveryLeft = f.HasMore(r?.RecoveryLeft > 0) ? f.Long(r?.RecoveryLeft) : 0,
             WasUnmanaged = f.HasMore(r?.WasUnmanaged == true) && f.Flag(r?.WasUnmanaged),
+            Age = f.HasMore(r?.Age > TimeSpan.Zero) ? f.Span(r?.Age) : default,
         };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>

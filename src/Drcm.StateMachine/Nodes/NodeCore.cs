@@ -175,6 +175,7 @@ public partial class NodeCore
             _reconciler.NextWake,
             _leader.NextWake,
             _host.Links.NextWake,
+            _host.Ages.NextWake,
             _reconciler.Notices.NextWake
         );
     }
@@ -340,10 +341,7 @@ public partial class NodeCore
                     ? WithUnheard(_host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self)))
                     : [],
             Addresses = _reconciler.Notices.Reports,
-            Databases =
-                State.Level >= FeatureLevel.Fourth ? _host.Databases
-                : State.Level < FeatureLevel.Third ? []
-                : [.. _host.Databases.Select(replica => replica with { LacksTablespace = false })],
+            Databases = _host.DatabasesAt(now, State),
             Disks = State.Level >= FeatureLevel.Third ? _host.Disks : [],
         };
         if (_reported is not null && NodeReports.AreEqual(_reported, report))

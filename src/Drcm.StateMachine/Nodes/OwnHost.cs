@@ -2,6 +2,7 @@ using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Reconciliation;
+using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
@@ -14,6 +15,7 @@ public sealed class OwnHost
     private readonly Reconciler _reconciler;
     private readonly OwnReadiness _readiness = new();
     private readonly OwnChecks _checks;
+    private ImmutableArray<ReplicaReport> _databases = [];
     private ImmutableArray<UnfitReport> _unfitReplicas = [];
     private ImmutableArray<UnfitReport> _unfitDisks = [];
 
@@ -36,6 +38,8 @@ public sealed class OwnHost
 
     internal OwnLinks Links { get; } = new();
 
+    internal ReportAges Ages { get; } = new();
+
     internal CrontabNotices Crontabs { get; } = new();
 
     /// <summary>What this host cannot serve at present.</summary>
@@ -57,7 +61,13 @@ public sealed class OwnHost
     private bool Runs(string what) =>
         ResourceId.TryParse(what, out var resource) && _reconciler.Reports.Any(r => r.Slot.Resource == resource);
 
-    internal ImmutableArray<ReplicaReport> Databases { get; private set; } = [];
+    internal ImmutableArray<ReplicaReport> DatabasesAt(TimeSpan now, ClusterState state)
+    {
+        var aged = Ages.Of(now, _databases, state.Definition, state.Level);
+        return state.Level >= FeatureLevel.Fourth ? aged
+            : state.Level < FeatureLevel.Third ? []
+            : [.. aged.Select(replica => replica with { LacksTablespace = false })];
+    }
 
     internal ImmutableArray<DiskReport> Disks { get; private set; } = [];
 
@@ -116,12 +126,15 @@ public sealed class OwnHost
     {
         foreach (var seen in databases)
         {
-            if (Databases.Any(former => former.Database == seen.Database && former.Role != seen.Role))
+            if (_databases.Any(former => former.Database == seen.Database && former.Role != seen.Role))
                 _reconciler.RoleChanged(seen.Database);
         }
-        Databases = [.. databases.Take(ReplicaReport.CountMax)];
+        _databases = [.. databases.Take(ReplicaReport.CountMax)];
         _unfitReplicas = unfit;
     }
+
+    /// <summary>A poll has shown that the last report about the database is current.</summary>
+    public void DatabasePolled(TimeSpan now, ResourceId database) => Ages.Renew(now, database.Nickname);
 
     /// <summary>The DRBD resources of this node. Nothing is known about their copies yet.</summary>
     private static ImmutableArray<UnfitReport> NotSeen(NodeCoreOptions options) =>

@@ -19,6 +19,9 @@ internal interface IReplicaDriver : IAsyncDisposable
     /// <summary>The last promotion, if <see cref="StayStopped"/> is the newest order and is done.</summary>
     LogIndex? StoppedAfter { get; }
 
+    /// <summary>Whether drcm has stopped the server, as in a switchover, and is about to start it again.</summary>
+    bool IsRestarting { get; }
+
     /// <summary>Whether the query for the last report still waits for the server's answer. The caller then polls again
     /// after its shortest interval.</summary>
     bool IsQueryPending { get; }

@@ -36,10 +36,15 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a daemon that ends waits for a restart. A switchover begins with a checkpoint, so the recovery
+    /// is short.</summary>
+    private static readonly TimeSpan RestartTimeout = TimeSpan.FromSeconds(20);
+
     private readonly NodeId _self;
     private readonly IDatabaseServers _servers;
     private readonly Action _onChanged;
     private readonly Action<int> _onNewServer;
+    private readonly Action? _onPolled;
     private readonly IPrimaryWatch? _primaryWatch;
     private readonly SemaphoreSlim _wakeUp = new(0);
     private readonly CancellationTokenSource _stopLoop = new();
@@ -53,6 +58,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     private readonly Task _controlLoop;
     private volatile DatabaseState? _database;
     private volatile bool _isMaintained;
+    private volatile bool _wasPolledInMaintenance;
     private volatile bool _isBeingRemoved;
     private volatile bool _isStopWanted;
     private volatile bool _isLogReplaced;
@@ -67,6 +73,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <param name="former">Completes when the instance from before a major upgrade has ended. The loop waits for that,
     /// because both use the same files in drcm's state directory.</param>
     /// <param name="watch">Null: a primary runs on without a lease.</param>
+    /// <param name="onPolled">Called when a poll has renewed <see cref="Report"/>, changed or not.</param>
     public LocalReplica(
         NodeId self,
         DatabaseDefinition row,
@@ -78,14 +85,15 @@ internal sealed class LocalReplica : IAsyncDisposable
         SwitchoverHooks hooks,
         Task? former = null,
         IPrimaryWatch? watch = null,
-        TimeProvider? time = null
+        TimeProvider? time = null,
+        Action? onPolled = null
     )
     {
         Time = time ?? TimeProvider.System;
         _reportChangedAt = Time.GetTimestamp();
         (_orderProblem, _replicaProblem, _archiveProblem) = (new(Time), new(Time), new(Time));
         (_settingsProblem, _promotionProblem, _hookProblem) = (new(Time), new(Time), new(Time));
-        (Hooks, _primaryWatch) = (hooks, watch);
+        (Hooks, _primaryWatch, _onPolled) = (hooks, watch, onPolled);
         (_self, Row, _servers, _onChanged, _onNewServer) = (self, row, servers, onChanged, onNewServer);
         (_database, _isMaintained) = (database, isMaintained);
         _controlLoop = Task.Run(() => RunAsync(former ?? Task.CompletedTask));
@@ -105,8 +113,9 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// or its data directory holds an unrelated one.</summary>
     public ReplicaReport? Report { get; private set; }
 
-    /// <summary>Why the server does not do what the log orders, with the remedy; null: no problem has lasted.</summary>
-    public string? Problem => _orderProblem.Text;
+    /// <summary>Why the server does not do what the log orders, with the remedy; null: no problem has lasted. What
+    /// was found in maintenance does not count after it.</summary>
+    public string? Problem => _wasPolledInMaintenance && !_isMaintained ? null : _orderProblem.Text;
 
     /// <summary>Whether <c>Problem</c> is so old that its cause may have been repaired. A start of the primary then
     /// waits a few seconds for it to clear, instead of failing at once.</summary>
@@ -200,6 +209,15 @@ internal sealed class LocalReplica : IAsyncDisposable
             _driver is { StoppedAfter: null } && !_controlLoop.IsCompleted && Time.GetElapsedTime(began) < StopTimeout
         )
             await Task.WhenAny(NextPoll, _controlLoop).WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Waits until a server that drcm has stopped at once runs again. The daemon must not end between the two
+    /// halves of a switchover: the former primary would stay down, with data that need a crash recovery.</summary>
+    public async Task UntilRestartedAsync()
+    {
+        var began = Time.GetTimestamp();
+        while (_driver is { IsRestarting: true } && Time.GetElapsedTime(began) < RestartTimeout)
+            await Task.Delay(PollIntervalMin, Time);
     }
 
     /// <summary>Restarts the server of a replica. Returns when it receives WAL again.</summary>
@@ -330,9 +348,13 @@ internal sealed class LocalReplica : IAsyncDisposable
         while (!_stopLoop.IsCancellationRequested && !HasStopped())
         {
             string? problem = null;
+            var isMaintained = _isMaintained;
+            if (_wasPolledInMaintenance && !isMaintained)
+                _ = _orderProblem.See(null);
+            _wasPolledInMaintenance = isMaintained;
             try
             {
-                _driver = await GetOrOpenDriverAsync();
+                _driver = await GetOrOpenDriverAsync(isMaintained);
                 // The order comes first: a takeover should not wait for an answer of the server.
                 if (Report is { } last)
                     SendOrder(_driver, last);
@@ -340,6 +362,7 @@ internal sealed class LocalReplica : IAsyncDisposable
                 SendOrder(_driver, report);
                 problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
                 PublishReport(report with { IsHandingOver = _handover.IsWaiting });
+                _onPolled?.Invoke();
             }
             catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
             {
@@ -367,9 +390,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         return _database is null ? driver.IsInitUnderWay : driver.IsOpenedBeforeInit;
     }
 
-    private async Task<IReplicaDriver> GetOrOpenDriverAsync()
+    private async Task<IReplicaDriver> GetOrOpenDriverAsync(bool isMaintained)
     {
-        var isMaintained = _isMaintained;
         if (_driver is { } outdated && !isMaintained && MustReopen(outdated))
         {
             _driver = null;

@@ -40,6 +40,9 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     /// <summary>Receives the reports of all replicas, and their lasting problems.</summary>
     public Action<ImmutableArray<ReplicaReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
+    /// <summary>Called after each poll that has renewed the report about a database, changed or not.</summary>
+    public Action<ResourceId>? Polled { get; set; }
+
     /// <summary>Receives the process id of each running server. The receiver has to call <see cref="LookAgain"/> when
     /// that process exits.</summary>
     public Action<ResourceId, int>? Running { get; set; }
@@ -142,6 +145,13 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             return _replicas.GetValueOrDefault(database);
     }
 
+    /// <inheritdoc cref="LocalReplica.UntilRestartedAsync"/>
+    public Task UntilRestartedAsync()
+    {
+        lock (_lock)
+            return Task.WhenAll([.. _replicas.Values.Select(replica => replica.UntilRestartedAsync())]);
+    }
+
     /// <summary>Shuts all servers down cleanly, when the host shuts down or has left the cluster. A server that exceeds
     /// the timeout goes on stopping by itself.</summary>
     public async Task ShutDownAsync()
@@ -216,7 +226,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                 hooks,
                 disposalsForUpgrade.GetValueOrDefault(row.Id),
                 Watch,
-                Time
+                Time,
+                () => Polled?.Invoke(row.Id)
             );
             replica.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _replicas.Add(row.Id, replica);

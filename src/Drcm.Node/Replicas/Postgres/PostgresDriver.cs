@@ -47,6 +47,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private readonly MaintenanceHold _maintenance = new();
     private readonly DatabaseServer _server;
     private readonly Upgrader _upgrader;
+    private readonly WalEndWriter _walEnds;
 
     /// <summary>The lock on the data directory. Either an order or <c>pg_upgrade</c> holds it.</summary>
     private readonly SemaphoreSlim _dataLock = new(1);
@@ -79,6 +80,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
         _lostPrimary = new LostPrimary(context);
         _server = new DatabaseServer(context.Files);
+        _walEnds = new WalEndWriter(context.StateFile, context.Time);
         _upkeep = new ServerUpkeep(context, _maintenance);
         _upgrader = new Upgrader(context, _dataLock, () => StoppedAfter);
         _orderWork = new WorkState(context.Time, () => Progressed?.Invoke());
@@ -109,12 +111,18 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public LogIndex? StoppedAfter => _order is StayStopped && _completedOrder is StayStopped stop ? stop.Entry : null;
 
+    public bool IsRestarting =>
+        _maintenance.MayStart
+        && _order is not (null or StayStopped or StopManaging)
+        && _orderWork is { LastError: null, ReportedProgress.IsRejoining: false };
+
     public IReadOnlyList<ReplicaProblem> Problems =>
         [
             .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
             .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
             .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
             .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _hangWatch.Problem),
+            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.HindersOrder, _walEnds.Problem),
             .. _orderWork.Problems,
             .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
             .. ReplicaProblem.IfAny(
@@ -141,7 +149,14 @@ internal sealed class PostgresDriver : IReplicaDriver
     public bool IsMaintained
     {
         get => _maintenance.IsOn;
-        set => _maintenance.IsOn = value;
+        set
+        {
+            // The next attempt shows whether the error has outlasted the maintenance.
+            var hasEnded = _maintenance.IsOn && !value;
+            _maintenance.IsOn = value;
+            if (hasEnded && !HasGivenUp)
+                _orderWork.LastError = null;
+        }
     }
 
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
@@ -207,7 +222,7 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     /// <summary>Polls the server, and builds the report for the leader: role, end of the WAL, health, and progress of
     /// the order.</summary>
-    /// <exception cref="IOException">The state of the replica cannot be stored. Without that, nothing may be
+    /// <exception cref="IOException">The answer to a takeover cannot be stored. Without that, it may not be
     /// reported.</exception>
     public async Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken)
     {
@@ -227,9 +242,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         var facts = answer?.Facts ?? (server is { IsReady: false } ? progress.FactsWithoutSession : null);
         if (facts is { IsPrimary: false })
             await UpdatePrimaryReportAsync(cancellationToken);
-        if (facts is not null)
-            _context.StateFile.StoreWalEnd(copyName, facts.DurableWalEnd);
-        var stored = _context.StateFile.Stored;
+        var stored = StoreWalEnd(copyName, facts, isAnswer: progress.FinalWalEnd is not null);
         _orderWork.NoteStream(_order, facts);
         if (facts is { IsStreaming: true })
             _notStreamingSince = 0;
@@ -267,6 +280,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     {
         await _cancelOrder.CancelAsync();
         await _orderLoop;
+        await _walEnds.DisposeAsync();
         await _upgrader.DisposeAsync();
         // The next driver of this database may need the folder that is being removed.
         await _upkeep.Removal.Ended;
@@ -297,6 +311,28 @@ internal sealed class PostgresDriver : IReplicaDriver
         ];
     }
 
+    /// <summary>Stores the position that a poll has found. Only the answer to a takeover waits for that.</summary>
+    /// <returns>The stored state, with that position.</returns>
+    private StoredReplica StoreWalEnd(string copyName, ServerFacts? facts, bool isAnswer)
+    {
+        if (facts is null)
+            return _context.StateFile.Stored;
+        if (isAnswer)
+            _context.StateFile.StoreWalEnd(copyName, facts.DurableWalEnd);
+        _walEnds.Begin(copyName, facts.DurableWalEnd);
+        return _context.StateFile.Stored.Reaching(copyName, facts.DurableWalEnd);
+    }
+
+    /// <summary>How long drcm's own writes have been waiting for a disk, in whole seconds. A replica could then answer
+    /// no takeover. A primary serves as long as its WAL grows, so only the time since then counts.</summary>
+    private TimeSpan DiskWait(bool isPrimary)
+    {
+        var ticks = isPrimary
+            ? Math.Min(_walEnds.WaitsFor.Ticks, _walEnds.StandsFor.Ticks)
+            : Math.Max(_walEnds.WaitsFor.Ticks, _upkeep.TestWrite.Lasted.Ticks);
+        return TimeSpan.FromSeconds(ticks / TimeSpan.TicksPerSecond);
+    }
+
     /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
     private WalEnd ReportedWalEnd(OrderProgress progress, ServerFacts? facts, StoredReplica stored)
     {
@@ -323,6 +359,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             LacksTablespace = lacksTablespace,
             IsHung = _serverWatch.IsHung,
             IsLate = _serverWatch.IsLate,
+            Age = DiskWait(isPrimary),
             IgnoresSettings =
                 effects.HasFlag(ProblemEffects.IgnoresReloads) || effects.HasFlag(ProblemEffects.RefusesLogins),
             FailsToStart = _orderWork.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),

@@ -32,8 +32,19 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>The server cannot become or stay primary at present, for example because its disk is full.</summary>
     public bool IsUnable { get; init; }
 
-    /// <summary>The server runs, but does not answer. It <see cref="IsUnable"/>, too.</summary>
+    /// <summary>The server does not answer, or the <see cref="Age"/> has reached <c>hang_timeout</c>. The server
+    /// <see cref="IsUnable"/>, too.</summary>
     public bool IsHung { get; init; }
+
+    /// <summary>How long the node has been unable to renew or to store this report, as on a disk that hangs. Zero: the
+    /// report is current, or from a release that does not say (<see cref="ReportAges"/>).</summary>
+    public TimeSpan Age { get; init; }
+
+    /// <summary>The node hangs with its server, so it could not restart the server to answer a takeover.</summary>
+    internal bool IsStuck => IsHung && Age > TimeSpan.Zero;
+
+    /// <summary>The server may be about to count as hung.</summary>
+    internal bool MayHang => IsLate || Age > TimeSpan.Zero;
 
     /// <summary>The files of a tablespace are missing. The server <see cref="IsUnable"/>, too.</summary>
     public bool LacksTablespace { get; init; }
@@ -41,7 +52,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Why a server that is not hung <see cref="IsUnable"/>, as in "n2 lacks a tablespace".</summary>
     internal string Inability => LacksTablespace ? "lacks a tablespace" : "has no room on its disk";
 
-    /// <summary>The server is unusually slow to answer at present. Only the status uses that.</summary>
+    /// <summary>The server is unusually slow to answer at present, or has just been.</summary>
     public bool IsLate { get; init; }
 
     /// <summary>The copy has a history that the log does not explain. It counts in no takeover, unless an operator
@@ -161,7 +172,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && (IsLate, IsHandingOver) == (other.IsLate, other.IsHandingOver)
-        && (RecoveryLeft, WasUnmanaged) == (other.RecoveryLeft, other.WasUnmanaged)
+        && (RecoveryLeft, WasUnmanaged, Age) == (other.RecoveryLeft, other.WasUnmanaged, other.Age)
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())

@@ -3,6 +3,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
@@ -31,6 +32,25 @@ public sealed class NodeLoopTests : IAsyncLifetime
     }
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public void StepOnce_PollOfADatabaseDoesNotEnd_KeepAlivesSayThatItHangs()
+    {
+        var row = new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = "17/main" };
+        var healthy = new ReplicaReport("shop", "n1.1", ReplicaRole.Primary, default);
+        var began = Time.Now;
+        _cluster.Loop.Notice(
+            (host, now) =>
+            {
+                host.DatabasesSeen([healthy], []);
+                host.DatabasePolled(now, row.Id);
+            }
+        );
+
+        _cluster.RunUntil(() => _cluster.Sent.Exists(s => s.Message.Report.Databases is [{ IsHung: true }]));
+
+        Assert.InRange(Time.Now - began - row.HangTimeout, TimeSpan.Zero, Timing.DeadAfter);
+    }
 
     [Fact]
     public void StepOnce_NothingArrives_SendsAKeepAliveInEveryInterval()

@@ -52,15 +52,18 @@ public sealed class AdministeredPostgresStories
         Assert.Equal(PostgresProgram.Account, await ShopCluster.RunAsync(shop[1], "stat -c %U /run/postgresql"));
         var unit = $"PATH=/usr/local/sbin:$PATH {RepositoryScripts.Root}/packaging/stop-postgres";
 
-        await ShopCluster.RunAsync(shop[2], "echo stopping >/run/state");
-        Assert.Equal(0, await shop[2].TerminateAsync(Test));
-        Assert.Equal("shut down in recovery\n0", await ShopCluster.RunAsync(shop[2], State));
+        // The primary is handed over first, with a stop that leaves its data as after a crash.
+        await ShopCluster.RunAsync(shop[1], "echo stopping >/run/state");
+        Assert.Equal(0, await shop[1].TerminateAsync(Test));
+        Assert.Equal("shut down in recovery\n0", await ShopCluster.RunAsync(shop[1], State));
 
-        Assert.Equal(0, await shop[3].TerminateAsync(Test));
-        Assert.Equal("t", await ShopCluster.RunAsync(shop[3], $"{unit}; sql 'select pg_is_in_recovery()'"));
+        var status = await shop.UntilAsync("the group runs again", s => s.Slots.All(slot => slot.IsRunning));
+        var replica = status.Databases[0].Primary == shop[2].Name ? shop[3] : shop[2];
+        Assert.Equal(0, await replica.TerminateAsync(Test));
+        Assert.Equal("t", await ShopCluster.RunAsync(replica, $"{unit}; sql 'select pg_is_in_recovery()'"));
         Assert.Equal(
             "shut down in recovery\n0",
-            await ShopCluster.RunAsync(shop[3], $"echo stopping >/run/state; {unit}; {State}")
+            await ShopCluster.RunAsync(replica, $"echo stopping >/run/state; {unit}; {State}")
         );
     }
 

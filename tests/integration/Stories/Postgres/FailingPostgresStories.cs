@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Drcm.Chaos.Databases;
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.Integration.Tests.Stories.Membership;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
@@ -42,6 +43,40 @@ public sealed class FailingPostgresStories
                 StringComparison.Ordinal
             );
         }
+        await shop.UntilWholeAsync();
+        await shop.NoRowIsLostAsync();
+    }
+
+    [Timed]
+    [Fact]
+    public async Task Primary_DiskWithSpoolAndDataHangs_IsReplacedAndNoRowIsLost()
+    {
+        const string spool = "/var/spool/drcm";
+        Assert.SkipUnless(FailingDisk.IsPossible, "needs a loop device and ext4");
+        await using var shop = await ShopCluster.StartAsync(
+            ClusterTiming.Story,
+            "hang_timeout=3",
+            disks: $"""
+            if [ "$1" = 1 ]; then
+                truncate -s 1G {spool}/disk
+                mkfs.ext4 -qF {spool}/disk
+                mount -o loop {spool}/disk {spool}
+            fi
+            """
+        );
+        await shop.BeginAsync();
+        await shop.UntilRowAsync();
+
+        await ShopCluster.RunAsync(shop[1], $"fsfreeze --freeze {spool}");
+        try
+        {
+            await shop.UntilRowAsync(notBy: shop[1]);
+        }
+        finally
+        {
+            _ = await shop[1].Host.RunAsync(["fsfreeze", "--unfreeze", spool], CancellationToken.None);
+        }
+
         await shop.UntilWholeAsync();
         await shop.NoRowIsLostAsync();
     }

@@ -55,12 +55,14 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// drcm.</param>
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
     /// <param name="cluster">For the row of the database.</param>
+    /// <param name="disks">Shell text that each host runs before it has a database.</param>
     public static async Task<ShopCluster> StartAsync(
         ClusterTiming timing,
         string options = "sync=available",
         string site = "",
         string? program = null,
-        string cluster = Data
+        string cluster = Data,
+        string disks = ""
     )
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
@@ -70,7 +72,7 @@ internal sealed class ShopCluster : IAsyncDisposable
             Configuration(timing, options, cluster),
             _ => { },
             Test,
-            site: $"{CopiedDatabase.Site}\n{Tools}\n{site}",
+            site: $"{disks}\n{CopiedDatabase.Site}\n{Tools}\n{site}",
             program: _ => program ?? TestPrograms.Daemon
         );
         return new ShopCluster(

@@ -77,8 +77,10 @@ internal static class Verbs
         ["full"] = (run, words) => Copies(run, words, copy => copy.Fill(true)),
         ["emptied"] = (run, words) => Copies(run, words, copy => copy.Fill(false)),
         ["hang"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHung = true, IsUnable = true })),
+        ["disk-waits"] = (run, words) =>
+            Copies(run, words, copy => copy.Say(r => r with { Age = TimeSpan.FromSeconds(1) })),
         ["answer"] = (run, words) =>
-            Copies(run, words, copy => copy.Say(r => r with { IsHung = false, IsUnable = false })),
+            Copies(run, words, copy => copy.Say(r => r with { IsHung = false, IsUnable = false, Age = default })),
         ["crash"] = (run, words) => Copies(run, words, copy => copy.Crash()),
         ["slot"] = (run, words) => Copies(run, words, copy => copy.TakeSlot()),
         ["behind"] = (run, words) => Copies(run, words, copy => copy.Lag()),

@@ -456,6 +456,7 @@ public sealed class MessageCodecTests
             IsHandingOver = random.Chance(0.5),
             WasUnmanaged = random.Chance(0.5),
             RecoveryLeft = random.Chance(0.5) ? 1L << 34 : 0,
+            Age = TimeSpan.FromSeconds(random.Below(3)),
         };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>

@@ -40,6 +40,10 @@ internal sealed record StoredReplica(string Name, LogIndex UsedPromotion, WalEnd
     /// are replaced, unless an operator chooses them.</summary>
     public bool IsStray => Loss == Stray;
 
+    /// <summary>The state with that position, if it is of this copy and greater.</summary>
+    public StoredReplica Reaching(string copy, WalEnd end) =>
+        Name == copy && end > DurableWalEnd ? this with { DurableWalEnd = end } : this;
+
     /// <summary>Identifies an accepted loss by log index and copy. After a split brain of two nodes, one log index can
     /// stand for two promotions.</summary>
     public static string KeyOf(Promotion loss) => $"{loss.At.Value}:{loss.Copy}";
@@ -56,16 +60,19 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     private readonly Lock _lock = new();
     private readonly ReservedFile _file = new(path);
-    private StoredReplica? _state;
+    private volatile StoredReplica? _state;
 
     public string Path => path;
 
-    /// <summary>The content of the file. The first use creates a missing file, with a new name.</summary>
+    /// <summary>The content of the file. The first use creates a missing file, with a new name; no later
+    /// one waits for a write.</summary>
     /// <exception cref="IOException">The file cannot be read, or a new one cannot be stored.</exception>
     public StoredReplica Stored
     {
         get
         {
+            if (_state is { } stored)
+                return stored;
             lock (_lock)
                 return _state ??= File.Exists(path) ? Parse(File.ReadAllText(path)) : Store(NewCopy());
         }
@@ -102,8 +109,7 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <summary>Stores the end of a WAL record that this copy has on its disk.</summary>
     /// <param name="copy">Name of the copy when the position was read.</param>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
-    public void StoreWalEnd(string copy, WalEnd end) =>
-        Change(state => state.Name == copy && end > state.DurableWalEnd ? state with { DurableWalEnd = end } : state);
+    public void StoreWalEnd(string copy, WalEnd end) => Change(state => state.Reaching(copy, end));
 
     /// <summary>Forgets the known WAL position, after drcm has rewound the copy.</summary>
     /// <exception cref="IOException">Not stored: the former state counts.</exception>

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Scripts;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -23,6 +24,9 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     private readonly ReplicaComparison _comparison = new(context);
     private readonly ReplicaSlots _replicaSlots = new();
     private readonly UnappliedCommits _unapplied = new(context);
+    private readonly MountOrder _mounts = new(context.Files, ControlGroups.Unit, words =>
+        DistributionUnit.TellSystemdAsync(context, words, "a shutdown may unmount its disk too early")
+    );
     private (
         long At,
         bool IsPrimary,
@@ -46,6 +50,9 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     public ReplicaSettings? Settings { get; private set; }
 
     public DataRemoval Removal { get; } = new();
+
+    /// <summary>A replica: its test of the data directory's disk.</summary>
+    public WriteWait TestWrite { get; } = new(context.Time);
 
     /// <summary>A replica: what clients of the primary would miss here, with the remedy; null: nothing is
     /// known.</summary>
@@ -130,6 +137,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             var settings = SettingsRollout.Report with { Differing = differing };
             Settings = settings == ReplicaSettings.None ? null : settings;
             await MaskUnitAsync(cancellationToken);
+            await _mounts.FollowAsync();
         }
         var problems = await FindProblemsAsync(order, session, cancellationToken);
         Effects = problems.AllEffects();
@@ -143,7 +151,9 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
     )
     {
         var nodes = context.Nodes();
-        var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
+        // A replica of a hung primary has nothing to write, and would not notice that its own disk hangs too.
+        var flushes = Primary is { IsLate: true };
+        var unwritable = order is Follow ? TestWrite.Measure(() => _settings.WhyNotWritable(flushes)) : null;
         var address = nodes.IsEmpty ? null : context.Addresses(context.Self).Host;
         ReplicaProblem[] settingProblems =
         [

@@ -58,7 +58,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     /// the primary if a replica can take over.</summary>
     public bool IsHung => _unansweredFor >= context.HungAfter();
 
-    /// <summary>The server has recently been slow to answer. Only the status uses this.</summary>
+    /// <summary>The server has recently been slow to answer.</summary>
     public bool IsLate => _lateAt is { } at && context.Time.GetElapsedTime(at) < LateFor;
 
     /// <inheritdoc cref="RemainingWal.Bytes"/>

@@ -101,8 +101,9 @@ internal sealed class DatabaseSettings(
 
     /// <summary>Checks that a file can be created in the data directory. A replica streams on with a disk that has no
     /// room or inode left, but could not take over.</summary>
+    /// <param name="flushes">Also waits until the disk has the file.</param>
     /// <returns>A clause with the remedy; null: a file can be made.</returns>
-    public string? WhyNotWritable()
+    public string? WhyNotWritable(bool flushes = false)
     {
         string? why = null;
         var options = new FileStreamOptions
@@ -116,6 +117,7 @@ internal sealed class DatabaseSettings(
         {
             using var file = new FileStream(files.OwnSettings + PlacedFiles.Unfinished, options);
             file.WriteByte(0);
+            file.Flush(flushes);
         }
         _ = BestEffort.Do(() => files.Owner.Do(Try), reason => why = reason.TrimEnd('.'));
         return why is null

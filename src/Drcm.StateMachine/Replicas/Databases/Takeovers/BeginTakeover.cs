@@ -40,7 +40,7 @@ internal static class BeginTakeover
             return null;
         if (report.IsUnable && HasSuccessor(database, view, report))
             return report.IsHung
-                ? $"{database.Server} on {last.Node}, the primary of {database.FullName}, hangs"
+                ? Hangs(database, report)
                 : $"{last.Node} cannot be the primary of {database.FullName} at present";
         if (report.Copy != last.Copy)
             return $"{last.Node} has other data of {database.FullName} than when it was promoted";
@@ -54,14 +54,21 @@ internal static class BeginTakeover
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
     }
 
+    /// <summary>A clause that says that the last primary hangs.</summary>
+    public static string Hangs(DatabaseState database, ReplicaReport primary) =>
+        $"{database.Server} on {database.Last.Node}, the primary of {database.FullName}, hangs"
+        + (primary.IsStuck ? ", probably on a disk" : "");
+
     /// <summary>Whether another node could replace a primary that is hung or unfit. A primary that is short of room
     /// still serves, and has more WAL than it has reported. So it is stopped only if its replicas are enough without
-    /// it.</summary>
+    /// it. The successor of a hung primary has to answer promptly, because a storage may have paused on both.</summary>
     private static bool HasSuccessor(DatabaseState database, DatabaseView view, ReplicaReport primary)
     {
-        var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);
+        var counted = view.Copies.RemoveAll(c => c.Report.IsStuck || (c.Node == database.Last.Node && !primary.IsHung));
         return counted.Any(c =>
-            ChoosePrimary.IsCandidate(database, view, c) && Succession.MayBePromoted(database, counted, c)
+            ChoosePrimary.IsCandidate(database, view, c)
+            && !(primary.IsHung && c.Report.MayHang)
+            && Succession.MayBePromoted(database, counted, c)
         );
     }
 }

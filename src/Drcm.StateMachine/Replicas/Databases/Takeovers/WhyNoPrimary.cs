@@ -29,8 +29,8 @@ internal static class WhyNoPrimary
         var (name, lastPrimary) = (database.FullName, database.Last.Node);
         if (why is null)
         {
-            return view.Serving(database) is { IsHung: true }
-                ? $"{database.Server} on {lastPrimary}, the primary of {name}, hangs, and no replica can take over"
+            return view.Serving(database) is { IsHung: true } hung
+                ? $"{BeginTakeover.Hangs(database, hung)}, and no replica can take over"
                 : null;
         }
         var unmanaged = UnmanagedPrimary.Finding(database, view);

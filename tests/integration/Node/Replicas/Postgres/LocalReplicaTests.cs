@@ -152,6 +152,28 @@ public sealed class LocalReplicaTests
         await Wait.UntilAsync(() => !copy.Unfit.Any(), Test);
     }
 
+    /// <summary>The start of the primary's resource would fail for it, and three failures move the group.</summary>
+    [Fact]
+    public async Task Problem_ServerWasStoppedInMaintenance_EndsWithTheMaintenance()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        var context = SiteOf(database);
+        var state = Begun(context);
+        await using var copy = Run(context, state);
+        await Wait.UntilAsync(() => copy.Report is { IsInForce: true }, Test);
+        copy.Follow(state, isMaintained: true);
+        await copy.NextPoll;
+        await copy.NextPoll;
+        await database.Server.StopAsync(Test);
+        await Wait.UntilAsync(() => copy.Problem?.Contains("maintenance", StringComparison.Ordinal) == true, Test);
+        string? outdated = null;
+
+        copy.Follow(state, isMaintained: false);
+
+        await Wait.UntilAsync(() => (outdated = copy.Problem) is not null || copy.Report is { IsSilent: true }, Test);
+        Assert.DoesNotContain("maintenance", outdated ?? "", StringComparison.Ordinal);
+    }
+
     /// <summary>Otherwise a new copy would take the place of the link.</summary>
     [Fact]
     public async Task Follow_MaintenanceEndsAndTheServerRunsBehindANewLink_LooksForTheDataAgain()
