@@ -152,6 +152,19 @@ public sealed class QuotedValueTests
     public void Read_QuotedValueThatCannotBe_IsAnError(string row, string what) =>
         Assert.Equal(what, Sample.Single(Sample.Text(applications: row)).What);
 
+    [Theory]
+    [InlineData("fence = fence_any, password='secret'", "password of fence")]
+    [InlineData("[CM_ALERTS]\nmail, to='ops@example.com'", "to")]
+    public void Read_SingleQuotesThatNoShellReads_Warn(string lines, string name)
+    {
+        var finding = Sample.Single(Sample.Text(node2: lines));
+
+        Assert.Equal(
+            (Severity.Warning, $"the single quotes in {name} are part of its value"),
+            (finding.Severity, finding.What)
+        );
+    }
+
     /// <summary>The text after the # is lost, for example an option of fence.</summary>
     [Fact]
     public void Read_CommentWithoutABlankBeforeIt_Warns()

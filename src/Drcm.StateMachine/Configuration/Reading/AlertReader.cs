@@ -40,8 +40,15 @@ internal sealed class AlertReader(ImmutableSortedSet<string> names, DiagnosticBa
         var keys = new KeyValues(KeyTable.Alerts, values[0], bag);
         foreach (var value in values.Skip(1))
             keys.AddPiece(value, "several values of one key with blanks between them, as in to=root ops@example.com");
-        if (Row((AlertChannel)channel, keys) is { } row)
-            Take(row, values[0].At);
+        if (Row((AlertChannel)channel, keys) is not { } row)
+            return;
+        Take(row, values[0].At);
+        // The other keys refuse quotes.
+        foreach (var key in (string[])["to", "from", "user"])
+        {
+            if (keys.Find(key) is { } value)
+                QuotedValue.ReportSingleQuotes(key, value, bag);
+        }
     }
 
     private void Take(AlertRow row, SourcePosition at)

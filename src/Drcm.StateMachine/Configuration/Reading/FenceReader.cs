@@ -58,7 +58,10 @@ internal static class FenceReader
                     $"write delay=SECONDS, at most {DurationText.Seconds(FenceDefinition.DelayMax)}"
                 );
             else if (key != "delay")
+            {
+                QuotedValue.ReportSingleQuotes($"{key} of fence", word with { Text = value }, node.Bag);
                 options.Add($"{key}={value}");
+            }
         }
         return isGood ? new FenceDefinition(agent, options.ToImmutable(), reboots, delay) : null;
 

@@ -35,6 +35,14 @@ public static class QuotedValue
             ? written.Replace("\\\"", "\"\"", StringComparison.Ordinal)
             : null;
 
+    /// <summary>Warns of a value in single quotes that no shell will read. It may be a password, so it is neither shown
+    /// nor changed.</summary>
+    internal static void ReportSingleQuotes(string name, CmToken value, DiagnosticBag bag)
+    {
+        if (value.Text is ['\'', .., '\''])
+            bag.Warn(value.At, $"the single quotes in {name} are part of its value", "remove them");
+    }
+
     /// <summary>A row or a list of cm.cfg with these values; <c>#</c> is left as it is.</summary>
     public static string Join(IEnumerable<string> values) =>
         string.Join(", ", values.Select(v => IsNeeded(v) ? Add(v) : v));
