@@ -9,10 +9,24 @@ RSYNC_PARTIAL=23
 # Ends a circle of filter files.
 MERGE_DEPTH_MAX=5
 
+# Sets the array words to the site's options $1. Quotes around a value count as in a shell, or rsync would take them
+# for a part of a pattern, and overwrite what it should exclude. 1 with the reason: a quote is not closed.
+split_options() {
+    local lines
+    if [[ ! " $1" =~ [[:space:]=][\'\"] ]]; then
+        read -rd '' -a words <<<"$1" || :
+    elif lines=$(xargs printf '%s\n' <<<"$1" 2>/dev/null); then
+        mapfile -t words <<<"$lines"
+    else
+        sync_error "a quote in RYSNCargs or RYSNCcopyargs is not closed; close it, or write ? for a quote in a name"
+        return 1
+    fi
+}
+
 # Sets the array rsync_options from the site's options $1. 1 with the reason: one of them cannot be obeyed.
 choose_options() {
     local word words why delay=--delay-updates
-    read -rd '' -a words <<<"$1"
+    split_options "$1" || return 1
     # Without --numeric-ids, rsync maps owners and the entries of ACLs by name.
     rsync_options=(--archive --hard-links --acls --xattrs --sparse --force --protect-args --timeout=60)
     # Nodes compare nanoseconds, or a change of the same size just after a push would never be copied.
@@ -36,14 +50,15 @@ choose_options() {
 # Prints a checksum of the site's options $1, and of the files with patterns that they use for the directory $2.
 # When it changes, a push may replace files that earlier pushes have left alone.
 checksum_of_options() {
-    local rest=$1 named='--(exclude|include|files)-from[=[:space:]]+([^[:space:]]+)(.*)'
+    local rest named=$'--(exclude|include|files)-from[=\n]([^\n]+)(.*)'
+    printf -v rest '%s\n' "${rsync_options[@]}"
     {
         echo "$1"
         while [[ $rest =~ $named ]]; do
             rest=${BASH_REMATCH[3]}
             cat -- "${BASH_REMATCH[2]}" || :
         done
-        [[ ! " $1" =~ [[:space:]]-(-filter|-cvs-exclude|[[:alpha:]]*[fFC]) ]] || filters_of "$2" || :
+        [[ ! ${rsync_options[*]} =~ \ -(-filter|-cvs-exclude|[[:alpha:]]*[fFC]) ]] || filters_of "$2" || :
     } </dev/null 2>/dev/null | cksum | cut -d ' ' -f 1
 }
 

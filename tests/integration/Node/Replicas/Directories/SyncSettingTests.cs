@@ -65,6 +65,28 @@ public sealed class SyncSettingTests
     }
 
     [Fact]
+    public async Task SyncScript_QuotesInTheOptions_CountAsInAShell()
+    {
+        await using var network = await ReadyAsync();
+        var (one, two) = (network.Hosts[0], network.Hosts[1]);
+        await OnAsync(two, "touch a/local.conf 'a/my notes' a/stray");
+
+        var said = await OnAsync(
+            one,
+            """
+            touch a/index; cat >$conf/www_sync_list.sh <<'END'
+            RYSNCargs="--delete --exclude='*.conf' --exclude \"my notes\""; RsyncMirror /var/files/a
+            RYSNCargs="--delete --exclude='*.conf"; RsyncMirror /var/files/a
+            END
+            sync_www.sh || :
+            """
+        );
+
+        Assert.Equal("a/index a/local.conf a/my notes\n", await OnAsync(two, "echo a/*"));
+        Assert.Contains("ERROR - a quote in RYSNCargs or RYSNCcopyargs is not closed", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task SyncScript_TargetWithoutAcls_GetsTheFilesWithAWarning()
     {
         await using var network = await ReadyAsync();
