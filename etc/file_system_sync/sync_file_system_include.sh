@@ -153,6 +153,10 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
             ;;
         *"$SAYS_NO_TARGET"*) sync_error "${push_needs:-$directory} is not there on $push_to; make it, or mount it" ;;
         *"$SAYS_BUSY"*) sync_error "another push to $push_to is under way; the next run will do" ;;
+        *"flock: cannot open"*"No such file"*)
+            sync_error "$push_to has ended the push of $directory; if that repeats, the address leads to another" \
+                "host: correct it in my_cluster_info.sh"
+            ;;
         # When ssh ends before rsync has sent anything, rsync does not always pass its 255 on.
         255:* | *"Permission denied ("[a-z]* | *"Host key verification failed"*)
             sync_error "ssh to $BACKUP_USER@$push_to failed, see above; it needs a key without a passphrase in" \

@@ -1,6 +1,8 @@
+using System.Security.Cryptography;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts.Native;
+using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
 
@@ -20,6 +22,8 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
+    private const int HashBytes = 8;
+
     private const UnixFileMode FolderMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
 
@@ -33,12 +37,21 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     public static string Pushing(CopyName name) => CopyHistory.KeyOf(name) + ".out";
 
-    /// <summary>Creates the lock file for this token, or returns the existing one.</summary>
+    /// <summary>The key of a gate on the node that pushes.</summary>
+    public static string KeyOf(LogIndex token) => $"{token.Value}";
+
+    /// <summary>The key of a gate on the node that receives. No other host has that folder, so a push that reaches
+    /// another host fails before rsync starts there. The name is hashed, because a shell reads the path.</summary>
+    public static string KeyOf(LogIndex token, NodeId receiver) =>
+        $"{token.Value}@"
+        + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(receiver.Value)), 0, HashBytes);
+
+    /// <summary>Creates the lock file for this key, or returns the existing one.</summary>
     /// <exception cref="IOException">The file cannot be created.</exception>
     /// <exception cref="UnauthorizedAccessException">The file cannot be created.</exception>
-    public string Open(string gate, long token)
+    public string Open(string gate, string key)
     {
-        var directory = Path.Combine(_directory, gate, $"{token}");
+        var directory = Path.Combine(_directory, gate, key);
         foreach (var step in new[] { _directory, Path.Combine(_directory, gate), directory })
         {
             if (!Directory.Exists(step))
@@ -60,8 +73,8 @@ internal sealed class PushGates(string runDir, string clusterGroup)
     }
 
     /// <summary>Closes the gate. When it returns true, no push is running.</summary>
-    /// <param name="exceptToken">The file of this token stays; null: none does.</param>
-    public async Task<bool> CloseAsync(string gate, long? exceptToken, CancellationToken cancellationToken)
+    /// <param name="exceptKey">The file of this key stays; null: none does.</param>
+    public async Task<bool> CloseAsync(string gate, string? exceptKey, CancellationToken cancellationToken)
     {
         var directory = Path.Combine(_directory, gate);
         if (!Directory.Exists(directory))
@@ -69,17 +82,15 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         var removedLockFiles = new List<Descriptor>();
         try
         {
-            foreach (
-                var token in Directory.GetDirectories(directory).Where(d => Path.GetFileName(d) != $"{exceptToken}")
-            )
+            foreach (var folder in Directory.GetDirectories(directory).Where(d => Path.GetFileName(d) != exceptKey))
             {
-                var path = Path.Combine(token, "lock");
+                var path = Path.Combine(folder, "lock");
                 // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream
                 // of the runtime, because that would need the lock.
                 if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file)
                     removedLockFiles.Add(file);
 #pragma warning disable RS0030 // Lock files in run_dir.
-                Directory.Delete(token, recursive: true);
+                Directory.Delete(folder, recursive: true);
 #pragma warning restore RS0030
             }
             var since = MonotonicClock.Now;

@@ -156,8 +156,8 @@ internal sealed class PushReceiver
         // Pushes that this node started as the owner, or received under an earlier token, must end.
         if (!await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken))
             return Refusal($"{_self} cannot end a push of its own");
-        var gate = PushGates.Receiving(name);
-        if (!await _gates.CloseAsync(gate, token.Value, cancellationToken))
+        var (gate, key) = (PushGates.Receiving(name), PushGates.KeyOf(token, _self));
+        if (!await _gates.CloseAsync(gate, key, cancellationToken))
             return Refusal($"{_self} cannot end an earlier push to it");
         var mounts = place.Directory.Length > 0 ? PushMountWatch.MountsOf(place) : null;
         var permission = await Task.Run(() => Begin(from, question, place), cancellationToken);
@@ -166,7 +166,7 @@ internal sealed class PushReceiver
         // Reading the tree takes time, in which this node may have become the owner.
         if (_history.Of(name).Newest > token)
             return Refusal($"{_self} has become the owner");
-        permission = permission with { Lock = _gates.Open(gate, token.Value) };
+        permission = permission with { Lock = _gates.Open(gate, key) };
         if (mounts is not null && permission.Aside.Length == 0)
             _mounts.Begin(place, mounts);
         else if (mounts is not null)

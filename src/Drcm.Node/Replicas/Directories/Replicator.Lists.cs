@@ -35,7 +35,7 @@ internal sealed partial class Replicator
                         await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
                     await _gates.CloseAsync(
                         PushGates.Pushing(name),
-                        LeaseLeft > TimeSpan.Zero ? owner.Token.Value : null,
+                        LeaseLeft > TimeSpan.Zero ? PushGates.KeyOf(owner.Token) : null,
                         cancellationToken
                     );
                 }
@@ -97,9 +97,9 @@ internal sealed partial class Replicator
         );
         if (permission.WhyNot.Length > 0)
             return [Denial(permission.WhyNot)];
-        var gate = PushGates.Pushing(name);
-        await _gates.CloseAsync(gate, owner.Token.Value, cancellationToken);
-        var ownLock = _gates.Open(gate, owner.Token.Value);
+        var (gate, key) = (PushGates.Pushing(name), PushGates.KeyOf(owner.Token));
+        await _gates.CloseAsync(gate, key, cancellationToken);
+        var ownLock = _gates.Open(gate, key);
         // Cron may start the script while its last run still pushes.
         if (request.Directory.Length == 0 && !PushGates.IsInUse(ownLock))
             _changedLists.BeginRun(name);

@@ -104,7 +104,8 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
             && output.Contains("cannot open", StringComparison.Ordinal)
         )
             return output.Contains("No such file", StringComparison.Ordinal)
-                ? $"{to} has ended the push, because the owner or the mounts in {directory} have changed"
+                ? $"{to} has ended the push, because the owner or the mounts in {directory} have changed; if that "
+                    + "repeats, the address leads to another host: correct via or keep_alive_ip"
                 : $"{to} may not open its lock; let the account be root or in cluster_group";
         if (
             output.Contains("command not found", StringComparison.Ordinal)

@@ -19,7 +19,14 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
     /// <param name="one">Shell text that node1 runs before its daemon starts.</param>
     /// <param name="two">The same for node2.</param>
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
-    public static async Task<SyncCluster> StartAsync(string row, string one, string two, string? program = null)
+    /// <param name="three">Shell text for node3, which is then a second backup; null: it is a witness.</param>
+    public static async Task<SyncCluster> StartAsync(
+        string row,
+        string one,
+        string two,
+        string? program = null,
+        string? three = null
+    )
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
         var configuration = $"""
@@ -46,7 +53,7 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
             nodename = node3
             hostname = node3
             keep_alive_ip = 10.88.0.13
-            witness = 1
+            {(three is null ? "witness = 1" : "node_backup_floating_ip_addrs = node1:front")}
             """;
         var hosts = await ClusterOfHosts.CreateAsync(ClusterTiming.Calm, configuration, 3, Test);
         var made = new SyncCluster(hosts);
@@ -55,6 +62,8 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
             await SyncHost.MakeKeysAsync(hosts.Network.Hosts[0], Test);
             await made.PrepareAsync(1, one);
             await made.PrepareAsync(2, two);
+            if (three is not null)
+                await made.PrepareAsync(3, three);
             foreach (var daemon in hosts.Daemons)
             {
                 daemon.Program = program ?? daemon.Program;
