@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Cli.Configuration;
 
@@ -15,7 +16,7 @@ internal sealed record FileInForce(string Path, string Text, long Index)
     {
         var path = parsed.GetValue<string>("--config") ?? CommonOptions.DefaultConfig;
         var text = ConfigFiles.Text(path);
-        if (CmConfigReader.Read(text).HasErrors)
+        if (CmConfigReader.Read(text).Diagnostics.Any(d => d is { Severity: Severity.Error, MayBeInForce: false }))
         {
             throw ControlException.Invalid(
                 $"{path} has errors, nothing was changed",

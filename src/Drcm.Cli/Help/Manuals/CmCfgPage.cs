@@ -25,7 +25,8 @@ internal static class CmCfgPage
                     + "Write a value with a comma in double quotes, and a double quote in it twice, as in CSV. "
                     + "In a row of key=value, the quotes enclose both: \"key=a,b\". "
                     + "Blanks at the ends of a value are ignored. Single quotes, and quotes around a part of a value, "
-                    + "are part of the value: a command passes them to its shell. "
+                    + "are part of the value: a command passes them to its shell, and exclude reads them as a shell "
+                    + "would. "
                     + "Flags may be written as 1 and 0, true and false, or yes and no."
             )
             .Section("EXAMPLE")

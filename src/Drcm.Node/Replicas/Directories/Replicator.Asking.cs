@@ -46,16 +46,21 @@ internal sealed partial class Replicator
     }
 
     /// <summary>A finding for each row that this node owns, and whose newest push to some node has failed or was
-    /// refused.</summary>
+    /// refused. Releases below feature level 6 accept a wrong <c>via</c>, so it counts only after the upgrade.
+    /// </summary>
     public IEnumerable<UnfitReport> Failures(ClusterState state) =>
         from row in state.Level < FeatureLevel.Fifth ? [] : state.Definition?.Replications ?? []
         let token = ActiveSide.OfResource(state, row.Follows).Token
         from failed in PushRule
             .Targets(state, row.Follows, _self)
+            .Where(to => state.Level >= FeatureLevel.Sixth || !IsMisrouted(state.Definition!, row, to))
             .Select(to => Results.Newest(row.Name, to))
             .Where(push => push is { Outcome: PushOutcome.Failed or PushOutcome.Refused } && push.Token == token)
             .Take(1)
         select new UnfitReport($"{new HostFault(HostFaultKind.Push, row.Name)}", failed.Detail);
+
+    private static bool IsMisrouted(ClusterDefinition definition, ReplicationDefinition row, NodeId to) =>
+        row.WhyMisrouted(definition.Nodes.First(n => n.Id == to), definition) is not null;
 
     private IEnumerable<ControlAnswer> Status(ClusterState state) =>
         (state.Definition?.Replications ?? [])

@@ -218,7 +218,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                     var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);
                     if (!options.IsDryRun)
                         schedule.Begin(target, token, epoch);
-                    var result = await _pusher!.RunAsync(row, to, token, options, limited.Token);
+                    var result = row.WhyMisrouted(to, state.Definition) is { } why
+                        ? Misrouted(target, token, why)
+                        : await _pusher!.RunAsync(row, to, token, options, limited.Token);
                     if (result.Outcome == PushOutcome.Ended && timeout.IsCancellationRequested)
                         result = result with { Outcome = PushOutcome.Failed, Detail = OutOfTime(row) };
                     results.Add(result);
@@ -285,6 +287,12 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             detail
         );
     }
+
+    private PushResult Misrouted(NodeId to, LogIndex token, string why) =>
+        new(to, token, PushOutcome.Refused, $"{why}; correct via with drcm config edit", _time.GetUtcNow())
+        {
+            EndedAt = MonotonicClock.Now,
+        };
 
     private static string OutOfTime(ReplicationDefinition row) =>
         $"it was not complete after {row.Handover.TotalSeconds:0} s; raise handover in [CM_REPLICATION]";

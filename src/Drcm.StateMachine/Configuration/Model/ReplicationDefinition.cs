@@ -54,8 +54,8 @@ public sealed record ReplicationDefinition
     /// <summary>Users and groups are matched by name instead of by number (<c>owners</c>).</summary>
     public bool HasOwnersByName { get; init; }
 
-    /// <summary>Patterns of rsync, separated by blanks: files that are neither copied nor deleted (<c>exclude</c>).
-    /// </summary>
+    /// <summary>The files that are neither copied nor deleted (<c>exclude</c>), as typed.
+    /// <see cref="ExcludePatterns"/> reads it.</summary>
     public string Exclude { get; init; } = "";
 
     /// <summary><c>NODE:ADDRESS</c>, separated by blanks: where those nodes receive pushes (<c>via</c>).</summary>
@@ -69,10 +69,32 @@ public sealed record ReplicationDefinition
     public string AddressOf(NodeDefinition node)
     {
         ArgumentNullException.ThrowIfNull(node);
-        return Routes.FirstOrDefault(r => r[0] == node.Id.Value) is [_, var address]
-            ? address
-            : node.KeepAliveAddresses[0];
+        return ViaOf(node) ?? node.KeepAliveAddresses[0];
     }
+
+    /// <summary>Why the address in <see cref="Via"/> may lead to another host than this node; null: it does not.
+    /// </summary>
+    public string? WhyMisrouted(NodeDefinition node, ClusterDefinition cluster)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(cluster);
+        if (!Addresses.TryNormalize(ViaOf(node) ?? "", out var address))
+            return null;
+        var (others, given) = (cluster.Nodes.Where(n => n.Id != node.Id), $"via gives {node.Id} the address {address}");
+        if (others.FirstOrDefault(n => IsSame(ViaOf(n) ?? "")) is { } twin)
+            return $"{given}, and {twin.Id} too";
+        if (others.FirstOrDefault(n => n.KeepAliveAddresses.Any(IsSame)) is { } holder)
+            return $"{given}, which is a keep_alive_ip of {holder.Id}";
+        var floating = cluster.Resources.OfType<IpAddressDefinition>();
+        return floating.FirstOrDefault(ip => ip.NormalAddresses.Contains(address)) is { } moving
+            ? $"{given}, which moves with {moving.Id}"
+            : null;
+
+        bool IsSame(string other) => Addresses.TryNormalize(other, out var normal) && normal == address;
+    }
+
+    private string? ViaOf(NodeDefinition node) =>
+        Routes.FirstOrDefault(r => r[0] == node.Id.Value) is [_, var address] ? address : null;
 
     /// <summary>True for an absolute path below <c>/</c>, without <c>..</c> and characters that a shell interprets.
     /// </summary>

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 namespace Drcm.StateMachine.Configuration.Reading;
 
 /// <summary><c>[CM_REPLICATION]</c>: rows <c>name, kind:nickname, directory, mirror|copy, key=value, ...</c>. A row
-/// with an error is left out.</summary>
+/// with an error is left out, unless an earlier release has accepted it.</summary>
 internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBag bag)
 {
     private const int RowsMax = 256;
@@ -50,16 +50,34 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             }
         );
         if (Fault(row, values, options) is { } fault)
+        {
             bag.Error(fault.At, fault.What, $"{fault.Remedy}; the row is left out");
-        else
-            _rows.Add(row);
-        if (row.Exclude.Length == 0 && _rows.Contains(row) && DatabaseIn(row.Directory) is { } database)
+            return;
+        }
+        _rows.Add(row);
+        ReportMisrouted(row, options.PositionOf("via"));
+        foreach (var (what, remedy) in ExcludePatterns.Doubts(row.Exclude, row.Directory))
+            bag.Warn(options.PositionOf("exclude"), what, remedy);
+        if (row.Exclude.Length == 0 && DatabaseIn(row.Directory) is { } database)
         {
             bag.Warn(
                 values[2].At,
                 $"{row.Directory} contains the data of {database.Id}, which a push would overwrite",
                 "name another directory, or leave the data out with exclude="
             );
+        }
+    }
+
+    /// <summary>The row stays, so that a file that is in force keeps its digest. The owner refuses those pushes.
+    /// </summary>
+    private void ReportMisrouted(ReplicationDefinition row, SourcePosition at)
+    {
+        foreach (var node in definition.Nodes)
+        {
+            if (row.WhyMisrouted(node, definition) is not { } why)
+                continue;
+            var remedy = $"write an address that only {node.Id} has; until then, it receives no push of {row.Name}";
+            bag.Add(Diagnostic.Error(at, why, remedy) with { MayBeInForce = true });
         }
     }
 

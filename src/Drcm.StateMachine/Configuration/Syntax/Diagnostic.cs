@@ -31,6 +31,10 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// <summary>An unknown key or section. Its values are missing, which may cause other findings.</summary>
     public bool IsUnknownName { get; init; }
 
+    /// <summary>An error that an earlier release has accepted. Nothing is left out for it, and the file can be edited
+    /// as the configuration in force.</summary>
+    public bool MayBeInForce { get; init; }
+
     /// <summary>Causes before their effects: unknown names, then errors, then warnings, each by position.</summary>
     public static IEnumerable<Diagnostic> InOrder(IEnumerable<Diagnostic> findings) =>
         findings

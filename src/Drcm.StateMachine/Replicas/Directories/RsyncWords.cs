@@ -111,7 +111,7 @@ public static class RsyncWords
             // With whole seconds, a change of the same size just after a push would never be copied.
             "--modify-window=-1",
             $"--exclude=*{AsideRule.Mark}*/",
-            .. row.Exclude.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pattern => $"--filter=- {pattern}"),
+            .. ExcludePatterns.Of(row.Exclude).Select(pattern => $"--filter=- {pattern}"),
             "--rsh",
             Shell(row),
             // The umask applies only to the folders that rsync makes for what it keeps.

@@ -92,7 +92,8 @@ internal static class ReplicationKeys
             new(_ => "", "none"),
             r => r.Exclude,
             (r, value) => r with { Exclude = value },
-            "Patterns of rsync, separated by blanks. Matching files are neither copied nor deleted.",
+            "Patterns of rsync, separated by blanks, with or without quotes. Matching files are neither copied nor "
+                + "deleted. A leading / stands for the directory. Write ? for a blank in a name.",
             "exclude=/cache/ *.tmp",
             FeatureLevel.Fifth
         ),
@@ -102,7 +103,8 @@ internal static class ReplicationKeys
             new(_ => "", "the first keep_alive_ip"),
             r => r.Via,
             (r, value) => r with { Via = value },
-            "NODE:ADDRESS, separated by blanks: the addresses at which these nodes receive pushes.",
+            "NODE:ADDRESS, separated by blanks: the addresses at which these nodes receive pushes. Each address "
+                + "must belong to its node alone.",
             "via=cmnode2:10.9.0.2",
             FeatureLevel.Fifth
         ),

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>Pushes between this release and the last one that sets nothing aside.</summary>
+/// <summary>Pushes between this release and earlier ones. a082b0a6 is the last that sets nothing aside.</summary>
 [Calm]
 public sealed class MixedPushStories(EarlierReleases releases)
 {
@@ -55,13 +55,51 @@ public sealed class MixedPushStories(EarlierReleases releases)
         );
     }
 
-    private async Task<SyncCluster> StartAsync(string options)
+    [Fact]
+    public async Task Upgrade_StoredQuotesInExclude_AreObeyedAndPushesGoBothWays()
+    {
+        const string own = "local.php 'my notes' cache/own";
+        await using var cluster = await StartAsync(", exclude='local.php' \"/cache/ *.tmp\" 'my notes'", "1fe58019");
+        await UpgradeAsync(cluster, 1);
+        await cluster.OnAsync(1, $"cd {Www}; echo one | tee index >local.php");
+        await cluster.OnAsync(2, $"cd {Www}; mkdir cache; echo two | tee {own}");
+
+        await cluster.UntilPushedAsync(1);
+
+        Assert.Equal("one two two two", await cluster.OnAsync(2, $"cd {Www}; cat index {own} | xargs"));
+        await cluster.MoveAsync(2);
+        await cluster.OnAsync(2, $"echo back >{Www}/index");
+        await cluster.UntilPushedAsync(2);
+        Assert.Equal("back", await cluster.OnAsync(1, $"cat {Www}/index"));
+    }
+
+    [Fact]
+    public async Task Upgrade_StoredAddressTwiceInVia_PushesNothingUntilAnEditCorrectsIt()
+    {
+        const string twice = "via gives node2 the address 10.88.0.12, and node1 too";
+        await using var cluster = await StartAsync(", via=node1:10.88.0.12 node2:10.88.0.12", "1fe58019");
+
+        await UpgradeAsync(cluster, 1);
+        await cluster.OnAsync(1, $"echo 22 >{Www}/index");
+        await cluster.UntilEventAsync("sync.failed", twice);
+
+        Assert.Equal("1", await cluster.OnAsync(2, $"cat {Www}/index"));
+        var refused = await cluster.OnAsync(1, $"{Edit("s/mirror/copy/")} 2>&1 || :");
+        Assert.Contains($"error: {twice}", refused, StringComparison.Ordinal);
+        await cluster.OnAsync(1, Edit("s/node1:10.88.0.12//"));
+        await cluster.UntilPushedAsync(1);
+        Assert.Equal("22", await cluster.OnAsync(2, $"cat {Www}/index"));
+
+        static string Edit(string change) => $"EDITOR='sed -i {change}' drcm config edit --yes";
+    }
+
+    private async Task<SyncCluster> StartAsync(string options, string release = "a082b0a6")
     {
         var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror{options}",
             $"mkdir {Www}; echo 1 >{Www}/index",
             $"mkdir {Www}",
-            await releases.DaemonAsync("a082b0a6")
+            await releases.DaemonAsync(release)
         );
         await cluster.Hosts.ReadyAsync(() => cluster.UntilEventAsync("sync.finished", "node2 has a complete copy"));
         return cluster;
