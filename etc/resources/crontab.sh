@@ -19,17 +19,29 @@ name=${template##*/}
 target=$location/$name
 # cron leaves out files whose name begins with a dot.
 temporary=$location/.$name.drcm
-# The table of a user has to be his cron's alone.
-case ${location%/} in
-    */cron/crontabs | */spool/cron | */cron/tabs) mode=0600 ;;
-    *) mode=0644 ;;
-esac
+
+# Whether every account can read the template. A closed directory protects it as well.
+is_public() {
+    local path right=r
+    path=$(readlink -f -- "$template") || return 1
+    while [ -n "$path" ]; do
+        [ -n "$(find "$path" -maxdepth 0 -perm -o=$right)" ] || return 1
+        path=${path%/*}
+        right=x
+    done
+}
 
 install_crontab() {
     [ -r "$template" ] || fail "template $template cannot be read; create it or correct its row in cm.cfg"
     [ -d "$location" ] || fail "$location is not a directory; create it or correct the row in cm.cfg"
     case $name in
         *.*) echo "crontab.sh: cron on Debian leaves out files with a dot in their name: rename $template" >&2 ;;
+    esac
+    local mode=0600
+    case ${location%/} in
+        # Cron refuses the crontab of a user if others may read it.
+        */cron/crontabs | */spool/cron | */cron/tabs) ;;
+        *) ! is_public || mode=0644 ;;
     esac
     if [ -f "$target" ] && [ ! -L "$target" ] && cmp -s -- "$template" "$target"; then
         # A file put there with another mode would be refused by cron.
@@ -38,7 +50,8 @@ install_crontab() {
     fi
     # cron must never read half a file: complete it beside the target, then rename.
     rm -f -- "$temporary"
-    if ! cp -- "$template" "$temporary" || ! chmod $mode -- "$temporary" || ! mv -fT -- "$temporary" "$target"; then
+    if ! (umask 077 && cp -- "$template" "$temporary") || ! chmod $mode -- "$temporary" ||
+        ! mv -fT -- "$temporary" "$target"; then
         rm -f -- "$temporary"
         fail "$target could not be installed; look for a full or read-only file system"
     fi

@@ -50,12 +50,15 @@ internal sealed partial class Leftovers
     /// <summary>A power cut ends addresses and processes, but leaves installed crontabs. After a boot this node owns
     /// nothing yet, so they are removed before cron reads them (O21). A file that drcm has not written waits for the
     /// configuration in force, which may lack its row.</summary>
-    public Task SweepCrontabsAsync() =>
-        _isSameBoot
+    public Task SweepCrontabsAsync()
+    {
+        _crontabs.CloseKept();
+        return _isSameBoot
             ? Task.CompletedTask
             : Task.WhenAll(
                 _definition.Resources.OfType<CrontabDefinition>().Where(_crontabs.MayBeOwn).Select(SweepAsync)
             );
+    }
 
     /// <summary>A daemon that cannot start cannot keep a lease. So exclusive resources are stopped, and a backup node
     /// that takes them over is their only owner. All other resources continue to run.</summary>

@@ -30,12 +30,6 @@ internal sealed partial class CrontabPlace(
     /// stops. It distinguishes an edited template from a damaged installed file.</summary>
     private readonly ConcurrentDictionary<ResourceId, byte[]> _installed = new();
 
-    private const UnixFileMode SystemMode =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-
-    /// <summary>File mode of a user's crontab. Cron refuses one that others may read.</summary>
-    private const UnixFileMode UserMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>Records the foreign crontabs that are set aside; null: they are kept, but not reported.</summary>
@@ -72,12 +66,7 @@ internal sealed partial class CrontabPlace(
                 return new WorkStep(
                     $"{crontab.InstallLocation} is not a directory; create it or correct the row in cm.cfg"
                 );
-            Replace(
-                crontab.HiddenFile,
-                crontab.InstalledFile,
-                content,
-                crontab.Form == CrontabForm.User ? UserMode : SystemMode
-            );
+            Replace(crontab.HiddenFile, crontab.InstalledFile, content, CrontabModes.Of(crontab));
             return WorkStep.Done;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -119,7 +108,7 @@ internal sealed partial class CrontabPlace(
         }
     }
 
-    /// <summary>Checks whether the crontab is installed with the expected content.</summary>
+    /// <summary>Checks whether the crontab is installed with the expected content, and corrects its mode.</summary>
     public ProbeResult Probe(CrontabDefinition crontab)
     {
         byte[] content = [];
@@ -129,9 +118,19 @@ internal sealed partial class CrontabPlace(
             _installed.GetValueOrDefault(crontab.Id)
         );
         if (seen.State == ProbeState.Active)
+        {
             _installed[crontab.Id] = content;
+            CrontabModes.Follow(crontab);
+        }
         return seen;
     }
+
+    /// <summary>Makes the texts private that earlier daemons have kept for scripts. A start writes its text again.
+    /// </summary>
+    public void CloseKept() =>
+        BestEffort.Do(() =>
+            Array.ForEach(Directory.GetFiles(KeptFolder, "*", SearchOption.AllDirectories), CrontabModes.Close)
+        );
 
     /// <summary>Whether the installed file may be one that drcm has written. Without lease checks, nothing shows that.
     /// </summary>
@@ -197,6 +196,7 @@ internal sealed partial class CrontabPlace(
                 File.Move(file, copy, overwrite: true);
             else if (!File.Exists(copy))
                 File.Copy(file, copy);
+            CrontabModes.Follow(crontab);
             LogKept(Logger, crontab.InstalledFile, copy);
         }
         if (File.Exists(crontab.ReleasedFile))
@@ -260,7 +260,7 @@ internal sealed partial class CrontabPlace(
         var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         foreach (var former in directory.GetFiles())
             former.Delete();
-        Replace(path + ".new", path, content, SystemMode);
+        Replace(path + ".new", path, content, CrontabModes.Of(crontab));
         return crontab with { TemplateFile = path };
     }
 
@@ -269,8 +269,10 @@ internal sealed partial class CrontabPlace(
         File.Exists(crontab.TemplateFile)
         && File.ReadAllBytes(kept.TemplateFile).AsSpan().SequenceEqual(File.ReadAllBytes(crontab.TemplateFile));
 
+    private string KeptFolder => Path.Combine(runDir, "cron", "templates");
+
     private string KeptPath(CrontabDefinition crontab) =>
-        Path.Combine(runDir, "cron", "templates", crontab.Id.Nickname, NameOf(crontab));
+        Path.Combine(KeptFolder, crontab.Id.Nickname, NameOf(crontab));
 
     private static string NameOf(CrontabDefinition crontab) => Path.GetFileName(crontab.TemplateFile);
 
@@ -286,7 +288,7 @@ internal sealed partial class CrontabPlace(
                 {
                     Mode = FileMode.CreateNew,
                     Access = FileAccess.Write,
-                    UnixCreateMode = UserMode,
+                    UnixCreateMode = CrontabModes.Private,
                 }
             )
         )

@@ -45,7 +45,6 @@ public sealed class ResourceScriptTests : IDisposable
         await MustAsync(cron, ScriptAction.Start);
         await MustAsync(cron, ScriptAction.Start);
         Assert.Equal(ProbeState.Active, place.Probe(cron).State);
-        Assert.Equal("rw-r--r--", Mode(target));
         _directory.Write("apps", "* * * * * root false\n");
         Assert.Equal(ProbeState.Unknown, place.Probe(cron).State);
         await MustAsync(cron, ScriptAction.Start);

@@ -28,7 +28,6 @@ public sealed class CrontabPlaceTests : IDisposable
         Assert.Equal(ProbeState.Active, place.Probe(crontab).State);
 
         var target = Assert.Single(Directory.GetFileSystemEntries(_host.Location));
-        Assert.Equal((UnixFileMode)0b110_100_100, File.GetUnixFileMode(target));
         Assert.Matches(
             @"^MAILTO=ops\n\* \* \* \* \* root /\S+ (/\S+ )?cron-exec /\S+ cron:apps -- 'echo a \| tr a b'\n$",
             File.ReadAllText(target)
