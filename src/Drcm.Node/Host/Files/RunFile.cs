@@ -10,4 +10,21 @@ internal static class RunFile
         File.WriteAllText(temporary, text);
         File.Move(temporary, path, overwrite: true);
     }
+
+    /// <summary>Only the owner may read the new file.</summary>
+    public static void ReplacePrivately(string path, string text)
+    {
+        var temporary = path + ".new";
+        // A file that an interrupted write has left would keep its mode.
+        File.Delete(temporary);
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        using (var writer = new StreamWriter(temporary, options))
+            writer.Write(text);
+        File.Move(temporary, path, overwrite: true);
+    }
 }

@@ -71,11 +71,8 @@ internal readonly record struct CronPass(LogIndex Token, TimeSpan LeaseEnd)
     /// read.</summary>
     private static LogIndex? TokenOf(string runDir, ResourceId resource, string bootId)
     {
-        var path = Path.Combine(runDir, RunTableFile.Name);
-        if (!File.Exists(path))
-            return null;
-        using var lines = new StreamReader(path, Encoding.UTF8);
-        if (lines.ReadLine() != $"boot {bootId}")
+        using var lines = RunTableFile.OpenTokens(runDir);
+        if (lines is null || lines.ReadLine() != $"boot {bootId}")
             return null;
         while (lines.ReadLine() is { } line)
         {

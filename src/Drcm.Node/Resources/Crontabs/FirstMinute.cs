@@ -50,7 +50,7 @@ internal static class FirstMinute
     }
 
     /// <summary>Creates the directory, and opens the run directory to all accounts: each job has to read the lease, the
-    /// run table and this record.</summary>
+    /// tokens and this record.</summary>
     public static string MakeDirectory(string runDir)
     {
         var mode = File.GetUnixFileMode(runDir);

@@ -9,12 +9,17 @@ using Drcm.StateMachine.Reconciliation;
 namespace Drcm.Node.Spool.Storage;
 
 /// <summary>The resources that run on this node, stored in the run directory so that a restarted daemon can adopt them.
-/// Valid for one boot. Needs no fsync, because a power cut also ends the resources.</summary>
+/// Valid for one boot. Needs no fsync, because a power cut also ends the resources. Only the daemon's account may read
+/// it, because rows may have passwords.</summary>
 /// <param name="self">This node.</param>
 internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
 {
     /// <summary>Name of the file in the run directory.</summary>
     public const string Name = "running";
+
+    /// <summary>Name of a copy without the rows, which every account may read. The rows stay in <see cref="Name"/>,
+    /// because a daemon of an earlier release needs them there after a downgrade.</summary>
+    private const string TokensName = "tokens";
 
     private static readonly string DefinitionStart = " " + Convert.ToBase64String("[CM_SERVER]\n"u8);
 
@@ -44,15 +49,25 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
 
     public void Write(RunTable table)
     {
-        var text = new StringBuilder($"boot {bootId}\n");
-        foreach (var entry in table.Entries)
+        // In this order, a job can always read one of the two files.
+        RunFile.Replace(Path.Combine(runDir, TokensName), Render(table, hasRows: false));
+        RunFile.ReplacePrivately(_path, Render(table, hasRows: true));
+    }
+
+    /// <summary>Opens the table for an account that needs only tokens and phases.</summary>
+    /// <returns>Null: there is none.</returns>
+    public static StreamReader? OpenTokens(string runDir)
+    {
+        var path = Path.Combine(runDir, Name);
+        try
         {
-            text.Append(CultureInfo.InvariantCulture, $"{entry.Token} {PhaseOf(entry)} {entry.Slot}");
-            if (entry.Definition is { } definition)
-                text.Append(' ').Append(_texts.GetValue(definition, TextOf));
-            text.Append('\n');
+            // Daemons below feature level 6 let everybody read the table, and do not update the copy.
+            return File.Exists(path) ? File.OpenText(path) : null;
         }
-        RunFile.Replace(_path, text.ToString());
+        catch (UnauthorizedAccessException)
+        {
+            return File.OpenText(Path.Combine(runDir, TokensName));
+        }
     }
 
     /// <summary>The words of a line: token, phase, slot and, if known, the definition as canonical text in base64.
@@ -73,14 +88,27 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
         return (new LogIndex(token), words[1] == Settled, words[1] == StoppedByHand, slot, definition);
     }
 
+    private string Render(RunTable table, bool hasRows)
+    {
+        var text = new StringBuilder($"boot {bootId}\n");
+        foreach (var entry in table.Entries)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"{entry.Token} {PhaseOf(entry)} {entry.Slot}");
+            if (hasRows && entry.Definition is { } definition)
+                text.Append(' ').Append(_texts.GetValue(definition, TextOf));
+            text.Append('\n');
+        }
+        return text.ToString();
+    }
+
     private RunEntry Entry(string line)
     {
         if (Cut(line) is not { } words)
-            throw Damaged(line);
-        var definition = words.Definition.Length > 0 ? Definition(words.Definition) : null;
+            throw Damaged("a line without token, phase or resource");
+        var definition = words.Definition.Length > 0 ? Definition(words.Slot, words.Definition) : null;
         var slot = new SlotId(definition?.Id ?? default, self);
         if ((words.Slot != NoSlot || definition is null) && !SlotId.TryParse(words.Slot, out slot))
-            throw Damaged(line);
+            throw Damaged("a line with an invalid resource name");
         return new RunEntry(slot, words.Token, words.IsSettled, definition) { IsStoppedByHand = words.IsStoppedByHand };
     }
 
@@ -92,7 +120,7 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
     private static string TextOf(ResourceDefinition definition) =>
         Convert.ToBase64String(Encoding.UTF8.GetBytes(CanonicalText.RenderResource(definition)));
 
-    private ResourceDefinition Definition(string word)
+    private ResourceDefinition Definition(string slot, string word)
     {
         try
         {
@@ -100,13 +128,14 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
         }
         catch (Exception e) when (e is FormatException or StoredTextException)
         {
-            throw Damaged(word, e);
+            throw Damaged($"the row of {slot}", e);
         }
     }
 
+    /// <param name="what">Does not quote the file, because the message goes to the journal.</param>
     private StartupException Damaged(string what, Exception? why = null) =>
         new(
-            $"{_path}: cannot read '{what}'{(why is null ? "" : $" ({why.Message})")}",
+            $"{_path}: cannot read {what}{(why is null ? "" : $" ({why.Message})")}",
             "stop what runs here by hand, remove the file, and start again",
             why
         );
