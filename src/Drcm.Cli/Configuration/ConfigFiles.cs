@@ -53,9 +53,13 @@ internal static class ConfigFiles
     {
         try
         {
-            using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
-            if (isSecret)
-                File.SetUnixFileMode(file.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            var options = new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = isSecret ? UnixFileMode.UserRead | UnixFileMode.UserWrite : null,
+            };
+            using var file = new FileStream(path, options);
             file.Write(Encoding.UTF8.GetBytes(text));
         }
         catch (IOException) when (File.Exists(path))

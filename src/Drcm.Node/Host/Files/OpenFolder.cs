@@ -8,6 +8,7 @@ namespace Drcm.Node.Host.Files;
 internal readonly partial struct OpenFolder(SafeFileHandle handle)
 {
     private const int CloseOnExec = 0x80000;
+    private const int NonBlocking = 0x800;
 
     /// <summary>O_DIRECTORY. The next bit is O_NOFOLLOW.</summary>
     private static readonly int OnlyFolder =
@@ -39,6 +40,16 @@ internal readonly partial struct OpenFolder(SafeFileHandle handle)
         {
             open.Dispose();
         }
+    }
+
+    /// <summary>Takes permissions away from a file in this folder. A link is left alone.</summary>
+    public void Restrict(string name, UnixFileMode taken)
+    {
+        if (Open(this[name], (OnlyFolder << 1) | NonBlocking | CloseOnExec) is not (>= 0 and var descriptor))
+            return;
+        using var file = new SafeFileHandle(descriptor, ownsHandle: true);
+        if (File.GetUnixFileMode(file) is var mode && (mode & taken) != UnixFileMode.None)
+            File.SetUnixFileMode(file, mode & ~taken);
     }
 
     private static SafeFileHandle Enter(string path, int flags, string shown) =>

@@ -39,6 +39,8 @@ internal sealed class PlacedFiles
             return new(node, path, CopyOutcome.LeftOut, $"{link} is a link on {node}");
         if (Directory.Exists(path))
             return new(node, path, CopyOutcome.LeftOut, $"it is a directory on {node}");
+        if (!mode.HasFlag(UnixFileMode.UserExecute) && IsOpenOnlyHere(folders, folderRights))
+            mode &= ~UnixFileMode.OtherRead;
         var present = new FileInfo(path);
         // A pipe has no length, so it is never opened.
         if (
@@ -58,6 +60,7 @@ internal sealed class PlacedFiles
             foreach (var (folder, its) in newFolders)
                 MakeFolder(directory, folder, its);
             Write(directory, path, content, mode, kept, owner);
+            CloseKept(directory, path, mode);
         }
         return new(node, path, kept is null ? CopyOutcome.Added : CopyOutcome.Replaced, kept ?? "");
     }
@@ -129,6 +132,21 @@ internal sealed class PlacedFiles
         while (_undo.TryPop(out var undo))
             undo();
     }
+
+    /// <summary>Whether a closed folder protects a file on the sender, and none does here.</summary>
+    private static bool IsOpenOnlyHere(IEnumerable<string> folders, IEnumerable<FileRights> ofSender) =>
+        ofSender.Any(folder => !folder.Mode.HasFlag(UnixFileMode.OtherExecute))
+        && folders
+            .Zip(ofSender, (path, sent) => Directory.Exists(path) ? File.GetUnixFileMode(path) : sent.Mode)
+            .All(mode => mode.HasFlag(UnixFileMode.OtherExecute));
+
+    /// <summary>Former versions of a file that has become private may have the same passwords.</summary>
+    private static void CloseKept(string root, string path, UnixFileMode mode) =>
+        OpenFolder.Use(root, Path.GetDirectoryName(path)!, open =>
+        {
+            foreach (var kept in Directory.GetFiles(open.Place, $"{Path.GetFileName(path)}{Kept}*"))
+                open.Restrict(Path.GetFileName(kept), (UnixFileMode.GroupRead | UnixFileMode.OtherRead) & ~mode);
+        });
 
     private static void WriteNew(string path, byte[] content, UnixFileMode mode, Ownership? owner)
     {

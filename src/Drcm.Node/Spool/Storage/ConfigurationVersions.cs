@@ -39,7 +39,7 @@ internal sealed partial class ConfigurationVersions(
                 )
                     return;
                 Directory.CreateDirectory(_directory);
-                var mode = Secrets.AreIn(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
+                var mode = IsPrivate(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
                 DurableFile.Replace(path, Encoding.UTF8.GetBytes(version.Render()), written =>
                     File.SetUnixFileMode(written, mode)
                 );
@@ -57,10 +57,15 @@ internal sealed partial class ConfigurationVersions(
         _areOthersClosed = true;
         foreach (var path in versions.Where(p => File.GetUnixFileMode(p) != OwnerOnly))
         {
-            if (Secrets.AreIn(File.ReadAllText(path)))
+            if (IsPrivate(File.ReadAllText(path)))
                 File.SetUnixFileMode(path, OwnerOnly);
         }
     }
+
+    /// <summary>A private cm.cfg may have passwords that drcm does not recognise.</summary>
+    private bool IsPrivate(string text) =>
+        Secrets.AreIn(text)
+        || (File.Exists(configFile) && !File.GetUnixFileMode(configFile).HasFlag(UnixFileMode.GroupRead));
 
     private static string NameOf(string actor, string node)
     {

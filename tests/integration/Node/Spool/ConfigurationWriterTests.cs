@@ -101,6 +101,24 @@ public sealed class ConfigurationWriterTests
         Assert.Equal(OfGroup, File.GetUnixFileMode(plain));
     }
 
+    [Fact]
+    public void Keep_FileIsPrivate_SoIsItsVersionInTheSpool()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory.Write("cm.cfg", "# hush\n");
+        File.SetUnixFileMode(file, OfGroup & ~UnixFileMode.GroupRead);
+
+        new ConfigurationVersions(file, directory.Root, NullLogger<ConfigurationVersions>.Instance).Keep(
+            new LogIndex(7),
+            null,
+            "operator:root",
+            new ClusterConfigured("", "# hush\n")
+        );
+
+        var version = Assert.Single(Directory.GetFiles(directory["configurations"]));
+        Assert.Equal(File.GetUnixFileMode(file), File.GetUnixFileMode(version));
+    }
+
     [Calm]
     [Fact]
     public void Keep_FileBelongsToAGroupOfOperators_ItAndThePreviousOneKeepThatGroup()
