@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Cli.Shell.Programs;
 
-/// <summary>Result of running a program.</summary>
+/// <summary>Result of running a program. Its output has no control characters.</summary>
 /// <param name="Exit">Exit code; null: the program did not end in time, and was killed with all processes that it had
 /// started.</param>
 internal sealed record ProgramRun(int? Exit, string Output, string Errors)
@@ -44,7 +45,7 @@ internal sealed record ProgramRun(int? Exit, string Output, string Errors)
                 if (line is null)
                     open--;
                 else if (text.Length < CharsMax)
-                    text.Append(line).Append('\n');
+                    text.Append(TerminalCodes.Without(line)).Append('\n');
                 if (line is null)
                     Monitor.Pulse(output);
             }

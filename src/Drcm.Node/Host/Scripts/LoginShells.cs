@@ -131,6 +131,7 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
                 Timeout = ProfileMax,
                 Words = [LoginState.Ask(mark)],
                 OutputMax = BytesMax,
+                HasRawOutput = true,
             },
             CancellationToken.None
         );

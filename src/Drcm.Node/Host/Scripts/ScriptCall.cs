@@ -38,6 +38,9 @@ internal sealed record ScriptCall
     /// <summary>Bytes of the output that are kept. Earlier output is dropped.</summary>
     public int OutputMax { get; init; } = ScriptOutput.BytesMax;
 
+    /// <summary>The output is data for drcm, so its control characters are not removed.</summary>
+    public bool HasRawOutput { get; init; }
+
     /// <summary>Time from the start until the group gets SIGTERM.</summary>
     public required TimeSpan Timeout { get; init; }
 

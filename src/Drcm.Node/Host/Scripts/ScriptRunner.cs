@@ -26,6 +26,8 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
                 // A background process gets a new reader for its output before the end of the script is reported.
                 using (var run = new ScriptRun(call, _options))
                     result = run.Execute(cancellationToken);
+                if (!call.HasRawOutput)
+                    result = result with { Output = TerminalCodes.Without(result.Output) };
                 if (result.Output.Length > 0)
                     result = result with { Command = CommandOf(call) };
                 completion.SetResult(call.IsOcf ? result.OfOcf(call.Action) : result);

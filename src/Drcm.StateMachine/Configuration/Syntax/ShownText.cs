@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Text that people may see. The only way to make one hides its secrets, so the reason of a check or an action
-/// cannot carry one into events, alerts and logs.</summary>
+/// <summary>Text that people may see. The only way to make one removes its control characters and hides its
+/// secrets, so the reason of a check or an action cannot carry them into events, alerts and logs.</summary>
 public sealed record ShownText
 {
     private static readonly ShownText Empty = new("");
@@ -23,7 +23,9 @@ public sealed record ShownText
     /// <param name="command">The command that has printed the text, and may have quoted its secrets without their
     /// names.</param>
     public static ShownText FromString(string text, string command = "") =>
-        text.Length == 0 ? Empty : new((command.Length == 0 ? Secrets.ByName : Secrets.Of(command)).Hide(text));
+        text.Length == 0
+            ? Empty
+            : new((command.Length == 0 ? Secrets.ByName : Secrets.Of(command)).Hide(TerminalCodes.Without(text)));
 
     public override string ToString() => _text;
 }

@@ -1,9 +1,11 @@
 using Drcm.Node.Replicas.Databases;
+using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>PostgreSQL refused something, or does not answer. The message says what to do, if drcm knows it.</summary>
-internal sealed class DatabaseException(string message, Exception? inner = null) : ReplicaException(message, inner)
+internal sealed class DatabaseException(string message, Exception? inner = null)
+    : ReplicaException(TerminalCodes.Without(message), inner)
 {
     /// <summary>Each attempt costs the primary a checkpoint, and WAL for its archive. So the driver doubles its pause
     /// before each retry.</summary>

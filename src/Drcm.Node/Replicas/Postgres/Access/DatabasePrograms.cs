@@ -58,6 +58,8 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
             call with
             {
                 OnOutput = heard,
+                // The fields and rows of psql end with control characters.
+                HasRawOutput = true,
                 Environment = environment,
             },
             cancellationToken

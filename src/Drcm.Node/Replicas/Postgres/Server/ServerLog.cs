@@ -1,4 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
@@ -45,7 +46,7 @@ internal sealed class ServerLog
             {
                 using var log = _files.Owner.Read(() => new StreamReader(path));
                 log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
-                return read(log.ReadToEnd().Split('\n'));
+                return read(TerminalCodes.Without(log.ReadToEnd()).Split('\n'));
             },
             null
         );

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -13,7 +12,7 @@ namespace Drcm.Node.Service.Support.Excerpts;
 /// <summary>The newest lines from several logs of this host. Secrets are hidden here, so they never leave it.</summary>
 /// <param name="since">Earlier lines are left out.</param>
 /// <param name="count">The number of lines that are wanted.</param>
-internal sealed partial class LogExcerpt(NodeId self, ReportPlace place, DateTimeOffset? since, int count)
+internal sealed class LogExcerpt(NodeId self, ReportPlace place, DateTimeOffset? since, int count)
 {
     /// <summary>A longer line is cut, so that it does not displace the others.</summary>
     private const int LineCharsMax = 2000;
@@ -107,10 +106,5 @@ internal sealed partial class LogExcerpt(NodeId self, ReportPlace place, DateTim
         _lines = [.. _lines.OrderByDescending(line => line.At).Take(count + 1)];
     }
 
-    private string Shown(string text) =>
-        Words.Clip(_secrets.Value.Hide(TerminalCodes().Replace(text, "")), LineCharsMax);
-
-    /// <summary>Colours and control characters. A service may log what its clients send.</summary>
-    [GeneratedRegex(@"\e\[[0-9;]*[A-Za-z]|[\p{Cc}-[\t]]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex TerminalCodes();
+    private string Shown(string text) => Words.Clip(_secrets.Value.Hide(TerminalCodes.Without(text)), LineCharsMax);
 }

@@ -30,6 +30,20 @@ public sealed class ScriptRunnerTests : IDisposable
         Assert.EndsWith("three", result.Summary, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(@"\033[3mpassword\033[0m\033[2m=\033[0m%s\n\033[0m\n", "password=***")]
+    [InlineData(@"pass\000word=%s\r\n", "password=***")]
+    [InlineData(@"\033]0;%s\007a\033]8;;x\033\\b\033(B\033[?25l\033[38:5:1m\302\2331mc\033c\b\177\td", "abc\td")]
+    public async Task RunAsync_ControlCharacters_AreRemovedBeforePasswordsAreHidden(string format, string expected)
+    {
+        var file = _directory.Write("format", format);
+
+        var result = await _runner.RunAsync(Sample.Shell($"printf \"$(cat {file})\" hush; exit 1"), Test);
+
+        Assert.EndsWith($"s: {expected}", result.Summary, StringComparison.Ordinal);
+        Assert.DoesNotContain(result.Output, c => char.IsControl(c) && c is not ('\n' or '\t'));
+    }
+
     [Fact]
     public async Task RunAsync_HostileArgument_ArrivesAsOneWord()
     {
