@@ -41,7 +41,8 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
 
     public bool Succeeded => (ExitCode == 0 || Degraded is not null) && !Killed;
 
-    /// <summary>One clause for events and logs, for example <c>exit 1 after 12 ms: no such device</c>.</summary>
+    /// <summary>One clause for events and logs, for example <c>exit 1 after 12 ms: no such device</c>. The HTTP
+    /// port finds the output by the words before it (<c>PublicText</c>).</summary>
     public string Summary
     {
         get

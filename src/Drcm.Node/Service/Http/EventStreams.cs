@@ -101,12 +101,11 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
         }
     }
 
-    private static string Text(EventLine line) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"id: {line.Index}:{line.Ordinal}\n"
-                + $"data: {JsonSerializer.Serialize(line, ControlJson.Default.EventLine)}\n\n"
-        );
+    private static string Text(EventLine line)
+    {
+        var data = PublicText.OfJson(JsonSerializer.Serialize(line, ControlJson.Default.EventLine));
+        return string.Create(CultureInfo.InvariantCulture, $"id: {line.Index}:{line.Ordinal}\ndata: {data}\n\n");
+    }
 
     /// <summary>Sends one piece. A client that does not accept it in time loses its stream.</summary>
     private async Task SendAsync(HttpContext context, string text, CancellationToken cancellationToken)

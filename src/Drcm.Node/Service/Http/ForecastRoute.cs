@@ -123,10 +123,8 @@ internal sealed class ForecastRoute(INodeView view)
         if (state.Definition is null)
             return null;
         var forecast = new Forecast(state, PredictedView.Of(state, file.At), file.ToTimes());
-        var json = JsonSerializer.Serialize(
-            ForecastAnswer.Of(forecast.After(Of(asked, state))),
-            ControlJson.Default.ForecastAnswer
-        );
+        var answer = ForecastAnswer.Of(forecast.After(Of(asked, state)));
+        var json = PublicText.OfJson(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
         _next = began + ((MonotonicClock.Now - began) * Spacing);
         lock (_lock)
         {

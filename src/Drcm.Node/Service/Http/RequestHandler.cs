@@ -113,12 +113,16 @@ internal sealed class RequestHandler(
         }
     }
 
-    /// <summary>Null: the node loop does not answer.</summary>
+    /// <summary>The status without the output of programs, so that no finding can quote any. Null: the node loop does
+    /// not answer.</summary>
     private async Task<ClusterStatus?> StatusAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await view.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Timeout, cancellationToken);
+            return PublicText.Of(
+                await view.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Timeout, cancellationToken),
+                ControlJson.Default.ClusterStatus
+            );
         }
         catch (TimeoutException)
         {
@@ -159,7 +163,7 @@ internal sealed class RequestHandler(
             await RefuseAsync(context, StatusCodes.Status503ServiceUnavailable, e.Message, "ask again in a moment");
             return;
         }
-        await WriteAsync(context, "application/json", answer.ToString());
+        await WriteAsync(context, "application/json", PublicText.OfJson(answer.ToString()));
     }
 
     private Task TellRoleAsync(HttpContext context, RoleRoute route)

@@ -9,7 +9,7 @@ namespace Drcm.Property.Tests.Project.Tidy;
 public sealed class ProductNameTests
 {
     /// <summary>Raise this limit rather than hide a name behind an alias, or in a folder with one file.</summary>
-    private const int FilesMax = 24;
+    private const int FilesMax = 25;
 
     private static readonly string Source = Path.GetFullPath(Path.Combine(Here(), "../../../../src"));
 

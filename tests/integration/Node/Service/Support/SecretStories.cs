@@ -8,12 +8,27 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Service.Support;
 
-/// <summary>No password leaves cm.cfg.</summary>
+/// <summary>No password leaves cm.cfg, and no output of a script is on the HTTP port.</summary>
 [Calm]
 public sealed class SecretStories : IAsyncDisposable
 {
     private const string Marker = "Mark3r";
     private const string Events = "api/v1/events?last=1000&follow=0";
+
+    /// <summary>A word that only the scripts print.</summary>
+    private const string Output = "Outp4t";
+
+    private static readonly string[] Routes =
+    [
+        "healthz",
+        "healthz?format=json",
+        "readyz",
+        "metrics",
+        "api/v1/status",
+        "api/v1/ownership",
+        "api/v1/forecast?fail=n1",
+        Events,
+    ];
 
     private readonly LoopbackCluster _cluster = new() { HttpPort = FreePort.Next() };
     private readonly TemporaryDirectory _files = new();
@@ -62,9 +77,15 @@ public sealed class SecretStories : IAsyncDisposable
             )
         );
         Assert.Contains("refused --token ***", shown["logs queue"], StringComparison.Ordinal);
-        Assert.All(
-            ["apply", "history", "diff", "events tail -n 100", "api/v1/status", Events, "mails", "report"],
-            name => Assert.Contains("***", shown[name], StringComparison.Ordinal)
+        Assert.All(["apply", "history", "diff", "events tail -n 100", "api/v1/status", "mails", "report"], name =>
+            Assert.Contains("***", shown[name], StringComparison.Ordinal)
+        );
+        Assert.All(["status --json", "events tail -n 100"], name =>
+            Assert.Contains(Output, shown[name], StringComparison.Ordinal)
+        );
+        Assert.All(Routes, route => Assert.DoesNotContain(Output, shown[route], StringComparison.Ordinal));
+        Assert.All(["api/v1/status", Events], route =>
+            Assert.Matches(@"exit 127 after [\d.]+ m?s \[output not shown]", shown[route])
         );
     }
 
@@ -97,10 +118,7 @@ public sealed class SecretStories : IAsyncDisposable
         var first = Directory.GetFiles(Path.Combine(_cluster.SpoolOf(1), "configurations")).Min(StringComparer.Ordinal);
         Add("diff", await ConfigAsync("diff", Path.GetFileNameWithoutExtension(first)!.TrimStart('0')));
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        foreach (
-            var route in (string[])
-                ["healthz", "readyz", "metrics", "api/v1/status", "api/v1/ownership", "api/v1/forecast?fail=n1", Events]
-        )
+        foreach (var route in Routes)
         {
             using var answer = await client.GetAsync(
                 new Uri($"http://{_cluster.Address(1)}:{_cluster.HttpPort}/{route}"),
@@ -149,8 +167,8 @@ public sealed class SecretStories : IAsyncDisposable
     private string Text(string version)
     {
         var (redis, refuses) = (
-            Script("redis-cli", "echo \"refused $2\"; exit 1"),
-            Script("refuses", "case \"$*\" in *stop) exit 0 ;; esac; echo \"refused $*\"; exit 127")
+            Script("redis-cli", $"echo \"{Output} refused $2\"; exit 1"),
+            Script("refuses", $"case \"$*\" in *stop) exit 0 ;; esac; echo \"{Output} refused $*\"; exit 127")
         );
         return _cluster
                 .Text([1], _ =>
