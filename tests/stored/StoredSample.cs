@@ -39,8 +39,31 @@ internal sealed class StoredSample(string directory)
     /// <summary>Three nodes with a replicated PostgreSQL and a replicated directory, from release a082b0a6.</summary>
     public const string FourthDatabase = "4/database";
 
+    /// <summary>As <see cref="FourthThree"/>, from release 1fe58019.</summary>
+    public const string FifthThree = "5/three";
+
+    /// <summary>As <see cref="FourthPair"/>, from release 1fe58019.</summary>
+    public const string FifthPair = "5/pair";
+
+    /// <summary>As <see cref="FourthDatabase"/>, from release 1fe58019: with data that are set aside, and with the
+    /// versions of the directory.</summary>
+    public const string FifthDatabase = "5/database";
+
     public static ImmutableArray<string> All { get; } =
-    [Three, Pair, SecondThree, SecondPair, ThirdThree, ThirdPair, FourthThree, FourthPair, FourthDatabase];
+    [
+        Three,
+        Pair,
+        SecondThree,
+        SecondPair,
+        ThirdThree,
+        ThirdPair,
+        FourthThree,
+        FourthPair,
+        FourthDatabase,
+        FifthThree,
+        FifthPair,
+        FifthDatabase,
+    ];
 
     /// <summary>Boot ID of the host on which the daemons wrote the run directories.</summary>
     public const string BootId = "sample";

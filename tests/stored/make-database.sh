@@ -72,6 +72,7 @@ for node in n1 n2 n3; do
     ip -n $node address add "192.0.2.${node#n}/24" dev eth0
     ip -n $node link set eth0 up && ip -n $node link set lo up
     mkdir -p hosts/$node/site nodes/$node && chown postgres hosts/$node
+    echo page >hosts/$node/site/index.html # An empty directory is not pushed.
     cp -a cm.cfg .auth nodes/$node/
     owner $node initdb --no-sync --auth=peer --locale=C host/data >/dev/null
     printf "listen_addresses = '*'\nunix_socket_directories = '%s'\n" "$base/host" >>hosts/$node/data/postgresql.conf

@@ -18,6 +18,7 @@ public sealed class VersionOrderTests : IDisposable
     [InlineData(EarlierReleases.Second)]
     [InlineData(EarlierReleases.Third)]
     [InlineData(EarlierReleases.Fourth)]
+    [InlineData(EarlierReleases.Fifth)]
     public async Task Version_OfTheseSources_SortsAfterThePackageOfTheRelease(string release)
     {
         var package = EarlierReleases.PackageOf(release);

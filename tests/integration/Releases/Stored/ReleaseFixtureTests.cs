@@ -22,6 +22,7 @@ public sealed class ReleaseFixtureTests : IDisposable
     [InlineData(EarlierReleases.Second)]
     [InlineData(EarlierReleases.Third)]
     [InlineData(EarlierReleases.Fourth)]
+    [InlineData(EarlierReleases.Fifth)]
     public async Task Fixture_OpenedByThisRelease_SaysWhatTheReleasePrinted(string release)
     {
         var directory = Path.Combine(EarlierReleases.Folder, release);

@@ -83,10 +83,7 @@ public sealed class StoredDataTests : IDisposable
             );
             Assert.Equal(state.Voters, promises.Voters);
             Assert.Equal(state.Pair?.Generation ?? default, promises.Generation);
-            Assert.Equal(
-                state.DefinitionText,
-                CanonicalText.Under(state.Definition!.UseRule, CanonicalText.Render(file.Definition!))
-            );
+            Assert.True(CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(file.Definition!)));
         }
     }
 
@@ -98,6 +95,8 @@ public sealed class StoredDataTests : IDisposable
     [InlineData(StoredSample.ThirdPair)]
     [InlineData(StoredSample.FourthThree)]
     [InlineData(StoredSample.FourthPair)]
+    [InlineData(StoredSample.FifthThree)]
+    [InlineData(StoredSample.FifthPair)]
     public void Wishes_OfOperators_StillHold(string name)
     {
         var sample = StoredSample.Unpack(name, _files.Root);
@@ -112,6 +111,8 @@ public sealed class StoredDataTests : IDisposable
     [InlineData(StoredSample.ThirdPair)]
     [InlineData(StoredSample.FourthThree)]
     [InlineData(StoredSample.FourthPair)]
+    [InlineData(StoredSample.FifthThree)]
+    [InlineData(StoredSample.FifthPair)]
     public void Wishes_SinceTheThirdRelease_KeepTheirAuthorAndEnd(string name)
     {
         var sample = StoredSample.Unpack(name, _files.Root);
@@ -143,6 +144,8 @@ public sealed class StoredDataTests : IDisposable
     [InlineData(StoredSample.ThirdPair, "n2")]
     [InlineData(StoredSample.FourthThree, "n1")]
     [InlineData(StoredSample.FourthPair, "n2")]
+    [InlineData(StoredSample.FifthThree, "n1")]
+    [InlineData(StoredSample.FifthPair, "n2")]
     public void RunDirectory_OfAKilledDaemon_ListsWhatItLeft(string name, string node)
     {
         var sample = StoredSample.Unpack(name, _files.Root);

@@ -128,6 +128,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     [InlineData(EarlierReleases.Fourth, FeatureLevel.Fourth)]
+    [InlineData(EarlierReleases.Fifth, FeatureLevel.Fifth)]
     public async Task Drcm_OfThisRelease_WorksWithAnEarlierDaemon(string release, int level) =>
         await TryAllAsync(
             RunProgram.Drcm,
@@ -141,6 +142,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.Second, FeatureLevel.Second)]
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     [InlineData(EarlierReleases.Fourth, FeatureLevel.Fourth)]
+    [InlineData(EarlierReleases.Fifth, FeatureLevel.Fifth)]
     public async Task Drcm_OfAnEarlierRelease_WorksWithThisDaemon(string release, int level) =>
         await TryAllAsync(await releases.CliAsync(release), TestPrograms.Daemon, level, "--help", "did you mean");
 

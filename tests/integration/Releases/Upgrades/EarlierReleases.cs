@@ -24,8 +24,11 @@ public sealed class EarlierReleases : IDisposable
     /// <summary>The release with feature level 4.</summary>
     public const string Fourth = "a082b0a6";
 
+    /// <summary>The release with feature level 5.</summary>
+    public const string Fifth = "1fe58019";
+
     /// <summary>The release before this one. <c>.ci/run</c> has the stories of mixed clusters with it.</summary>
-    public const string Previous = Fourth;
+    public const string Previous = Fifth;
 
     /// <summary>The folder with a subfolder for each release. docs/internals/tests.md says how to fill it.</summary>
     internal static string Folder { get; } =

@@ -53,6 +53,7 @@ public sealed class ContractStories(EarlierReleases releases)
     [Theory]
     [InlineData(EarlierReleases.Third)]
     [InlineData(EarlierReleases.Fourth)]
+    [InlineData(EarlierReleases.Fifth)]
     public async Task Upgrade_FromAnEarlierRelease_HostsShowWhatTheTableSays(string release) =>
         await ContractCluster.RunAsync(Upgrading, ClusterTiming.Calm, program: await releases.DaemonAsync(release));
 

@@ -46,7 +46,8 @@ public sealed class StoredTextTests
         foreach (var text in texts)
         {
             var definition = StoredText.Read(text);
-            Assert.Equal(text, CanonicalText.Under(definition.UseRule, CanonicalText.Render(definition)));
+            var rendered = CanonicalText.Under(definition.UseRule, CanonicalText.Render(definition));
+            Assert.Equal(text, StoredRanking.IsIn(text) ? StoredRanking.With(rendered) : rendered);
         }
     }
 
