@@ -21,6 +21,10 @@ public static class LogFormat
     public static string Of(int level) =>
         level <= 1 ? Plain : string.Create(CultureInfo.InvariantCulture, $"{WithFeatures}{level}\n");
 
+    /// <summary>Whether the file is empty, or has only zeros. Releases before feature level 6 did not flush its first
+    /// content, which was <see cref="Plain"/>. So a power cut could leave such a file beside a complete log.</summary>
+    internal static bool IsUnwritten(string text) => !text.AsSpan().ContainsAnyExcept('\0');
+
     /// <summary>Returns the feature level; null if the log has another format.</summary>
     public static int? LevelOf(string text)
     {

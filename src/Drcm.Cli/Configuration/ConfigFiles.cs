@@ -59,8 +59,9 @@ internal static class ConfigFiles
                 Access = FileAccess.Write,
                 UnixCreateMode = isSecret ? UnixFileMode.UserRead | UnixFileMode.UserWrite : null,
             };
-            using var file = new FileStream(path, options);
-            file.Write(Encoding.UTF8.GetBytes(text));
+            using (var file = new FileStream(path, options))
+                file.Write(Encoding.UTF8.GetBytes(text));
+            DurableFile.Flush(path);
         }
         catch (IOException) when (File.Exists(path))
         {

@@ -36,9 +36,11 @@ internal static class RestoreCommand
         {
             File.Copy(config, kept, overwrite: true);
             Close(kept, edited);
+            DurableFile.Flush(kept);
             Close(config, inForce.Text);
             // A link stays, and its file is replaced. Owner and group stay, too.
             File.WriteAllText(config, inForce.Text);
+            DurableFile.Flush(config);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

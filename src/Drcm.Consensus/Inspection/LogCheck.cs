@@ -85,9 +85,14 @@ internal sealed partial class LogCheck(
         using var file = files.Open(PathOf(LogFormat.FileName));
         var bytes = new byte[LogFormat.BytesMax];
         var found = System.Text.Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0));
-        if (!files.Exists(file.Path))
+        if (LogFormat.IsUnwritten(found))
         {
-            Harmless(file.Path, 0, "is missing", "opening takes the log for one of this release and writes it");
+            Harmless(
+                file.Path,
+                0,
+                files.Exists(file.Path) ? "is empty" : "is missing",
+                "opening takes the log for one of this release and writes it"
+            );
         }
         else if (LogFormat.LevelOf(found) is null)
         {

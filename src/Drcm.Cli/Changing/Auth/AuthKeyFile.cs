@@ -16,8 +16,8 @@ internal static class AuthKeyFile
         Directory.CreateDirectory(directory, AuthKeyRules.DirectoryMode);
         File.SetUnixFileMode(directory, AuthKeyRules.DirectoryMode);
         key ??= RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
-        Write(AuthKeyRules.KeyPathOf(configPath), key);
-        Write(AuthKeyRules.HashPathOf(configPath), Encoding.ASCII.GetBytes(AuthKeyRules.OldHashOf(key)));
+        DurableFile.Replace(AuthKeyRules.KeyPathOf(configPath), key);
+        DurableFile.Replace(AuthKeyRules.HashPathOf(configPath), Encoding.ASCII.GetBytes(AuthKeyRules.OldHashOf(key)));
         CryptographicOperations.ZeroMemory(key);
     }
 
@@ -42,24 +42,6 @@ internal static class AuthKeyFile
             faults.All(f => f.Severity != Severity.Error),
             [.. faults.Select(f => $"{f.What}; {f.Remedy}")]
         );
-    }
-
-    private static void Write(string path, byte[] content)
-    {
-        var beside = path + PlacedFiles.Unfinished;
-        File.Delete(beside);
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = AuthKeyRules.FileMode,
-        };
-        using (var file = new FileStream(beside, options))
-        {
-            file.Write(content);
-            file.Flush(flushToDisk: true);
-        }
-        File.Move(beside, path, overwrite: true);
     }
 }
 

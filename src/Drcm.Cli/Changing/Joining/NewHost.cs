@@ -237,7 +237,7 @@ internal sealed partial class NewHost(Terminal terminal, string config, bool isS
         // The undo of the spool removes the folder.
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         _placed.AtUndo(() => File.Delete(path));
-        File.WriteAllText(path, $"{row.Cluster}\n");
+        DurableFile.Replace(path, Encoding.UTF8.GetBytes($"{row.Cluster}\n"));
     }
 
     private void PrepareSpool(string spool)

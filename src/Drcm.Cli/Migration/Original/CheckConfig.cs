@@ -1,4 +1,5 @@
 using Drcm.Cli.Configuration;
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
@@ -85,6 +86,7 @@ internal static class CheckConfig
             {
                 file.Write(System.Text.Encoding.UTF8.GetBytes(ConfigTemplate.Text));
             }
+            DurableFile.Flush(path);
             terminal.Out.WriteLine(
                 $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: Building default config file {path}"
             );

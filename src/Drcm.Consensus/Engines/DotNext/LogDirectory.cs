@@ -1,7 +1,9 @@
+using Drcm.Consensus.Storage;
+
 namespace Drcm.Consensus.Engines.DotNext;
 
 /// <summary>The directory of one log, <c>raft/</c> for the first generation. It is created with mode 0700, and contains
-/// a file that names the format of the log.</summary>
+/// a file that names the format of the log. Both are flushed before the log has another file.</summary>
 internal static class LogDirectory
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -22,9 +24,9 @@ internal static class LogDirectory
                 File.SetUnixFileMode(path, OwnerOnly);
             }
 
-            CheckFormat(Path.Combine(path, LogFormat.FileName));
+            CheckFormat(path);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FlushFailedException)
         {
             throw new LogDamagedException(
                 $"{path}: {e.Message}; make its parent a directory that this user may write to, with space left",
@@ -35,20 +37,17 @@ internal static class LogDirectory
         return path;
     }
 
-    /// <summary>A full disk leaves the file empty. It is the first one in its directory, so no log exists yet.
-    /// </summary>
-    private static bool IsUnwritten(string file) =>
-        new FileInfo(file).Length == 0 && Directory.GetFileSystemEntries(Path.GetDirectoryName(file)!).Length == 1;
-
-    private static void CheckFormat(string file)
+    private static void CheckFormat(string directory)
     {
-        if (!File.Exists(file) || IsUnwritten(file))
+        var file = Path.Combine(directory, LogFormat.FileName);
+        var found = File.Exists(file) ? File.ReadAllText(file) : "";
+        if (LogFormat.IsUnwritten(found))
         {
-            File.WriteAllText(file, LogFormat.Plain);
-            return;
+            DiskFiles disk = new();
+            disk.FlushDirectory(Path.GetDirectoryName(directory)!);
+            disk.Replace(file, Encoding.ASCII.GetBytes(LogFormat.Plain));
         }
-
-        if (File.ReadAllText(file) is var found && LogFormat.LevelOf(found) is null)
+        else if (LogFormat.LevelOf(found) is null)
         {
             throw new LogDamagedException(
                 $"{file}: says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'; "

@@ -1,11 +1,8 @@
-using System.Runtime.InteropServices;
-using Drcm.Node.Host.Native;
-
 namespace Drcm.Node.Host.Files;
 
 /// <summary>Replaces small files so that after a power cut either the old or the new content is there, complete. Writes
-/// a temporary file, flushes it, renames it, and flushes the directory.</summary>
-internal static partial class DurableFile
+/// a temporary file, flushes it, renames it, and flushes the directory. Both programs compile this file.</summary>
+internal static class DurableFile
 {
     /// <param name="prepare">Receives the path of the new file before it is renamed; null: only its owner may read the
     /// file.</param>
@@ -15,6 +12,7 @@ internal static partial class DurableFile
         var temporary = path + PlacedFiles.Unfinished;
         // An interrupted write may have left a temporary file that another process has open.
         File.Delete(temporary);
+        FlushIfNew(Path.GetDirectoryName(path)!);
         var options = new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
@@ -32,15 +30,39 @@ internal static partial class DurableFile
         FlushDirectory(Path.GetDirectoryName(path)!);
     }
 
-    public static void FlushDirectory(string directory)
+    /// <summary>Flushes a file that was written in its place, and its name where the directory allows that.</summary>
+    /// <exception cref="IOException">The content is not stored.</exception>
+    public static void Flush(string path)
     {
-        const int readOnly = 0;
-        // Without O_DIRECTORY: its number on x64 is that of O_DIRECT on arm64.
-        using var opened = Posix.Open(directory, readOnly | Posix.CloseOnExec, 0);
-        if (opened.IsInvalid || FSync(opened) != 0)
-            throw new IOException($"cannot flush the directory {directory}: errno {Marshal.GetLastPInvokeError()}");
+        using (var file = File.OpenHandle(path, share: FileShare.ReadWrite))
+            RandomAccess.FlushToDisk(file);
+        WherePossible(() => FlushDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!));
     }
 
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int FSync(Descriptor file);
+    public static void FlushDirectory(string directory) => OpenFolder.Use(directory, directory, open => open.Flush());
+
+    /// <summary>An empty directory may have just been made. This flushes its name, and that of each parent which
+    /// contains nothing else.</summary>
+    public static void FlushIfNew(string directory) =>
+        WherePossible(() =>
+        {
+            var made = new DirectoryInfo(directory);
+            for (var own = 0; made.Parent is { } parent && !made.EnumerateFileSystemInfos().Skip(own).Any(); own = 1)
+            {
+                FlushDirectory(parent.FullName);
+                made = parent;
+            }
+        });
+
+    private static void WherePossible(Action flush)
+    {
+        try
+        {
+            flush();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The directory is not drcm's own. This user may not read it, or its file system cannot flush it.
+        }
+    }
 }

@@ -52,6 +52,14 @@ internal readonly partial struct OpenFolder(SafeFileHandle handle)
             File.SetUnixFileMode(file, mode & ~taken);
     }
 
+    /// <summary>Afterwards, the names in this folder survive a power cut.</summary>
+    /// <exception cref="IOException">They may not.</exception>
+    public void Flush()
+    {
+        if (FSync(handle) != 0)
+            throw new IOException($"cannot flush the directory {Place}: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
     private static SafeFileHandle Enter(string path, int flags, string shown) =>
         Open(path, flags | CloseOnExec) is >= 0 and var descriptor
             ? new SafeFileHandle(descriptor, ownsHandle: true)
@@ -71,4 +79,7 @@ internal readonly partial struct OpenFolder(SafeFileHandle handle)
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    private static partial int FSync(SafeFileHandle folder);
 }

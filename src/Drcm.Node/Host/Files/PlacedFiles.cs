@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Protocol.Joining;
 namespace Drcm.Node.Host.Files;
 
 /// <summary>Puts files on this host without losing what was there, and can undo that. Both programs compile this file.
-/// Its methods throw <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>.</summary>
+/// Its methods flush what they have placed, and throw <see cref="IOException"/> and
+/// <see cref="UnauthorizedAccessException"/>.</summary>
 internal sealed class PlacedFiles
 {
     /// <summary>Follows the name of what is kept. A number follows it if that name is taken.</summary>
@@ -104,6 +105,7 @@ internal sealed class PlacedFiles
                 else
                     File.Move(open[keptName], open[name], overwrite: true);
             }));
+        OpenFolder.Use(root, folder, open => open.Flush());
     }
 
     /// <summary>A directory that exists stays as it is.</summary>
@@ -114,6 +116,7 @@ internal sealed class PlacedFiles
         Directory.CreateDirectory(path, AuthKeyRules.DirectoryMode);
         AtUndo(() => Directory.Delete(path));
         File.SetUnixFileMode(path, mode & Permissions);
+        DurableFile.FlushIfNew(path);
     }
 
     /// <summary>Renames a file or a directory.</summary>
@@ -121,6 +124,8 @@ internal sealed class PlacedFiles
     {
         Directory.Move(from, to);
         AtUndo(() => Directory.Move(to, from));
+        foreach (var folder in new[] { to, from }.Select(Path.GetDirectoryName).Distinct(StringComparer.Ordinal))
+            DurableFile.FlushDirectory(folder!);
     }
 
     /// <summary>Adds a step to <see cref="Undo"/>, which takes the newest step first.</summary>
@@ -177,6 +182,7 @@ internal sealed class PlacedFiles
             Ownership.Find(rights.Owner)?.GiveTo(open.Handle);
             File.SetUnixFileMode(open.Handle, rights.Mode & Permissions);
         });
+        OpenFolder.Use(root, outer, open => open.Flush());
     }
 
     /// <summary>Root can own a file in place of a missing account, if everybody may use the file as its owner does.

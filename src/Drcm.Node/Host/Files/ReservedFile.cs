@@ -46,6 +46,7 @@ internal sealed partial class ReservedFile(string path)
     {
         if (new FileInfo(_spare).LinkTarget is not null)
             File.Delete(_spare);
+        DurableFile.FlushIfNew(_directory);
         using var file = new FileStream(
             _spare,
             new FileStreamOptions

@@ -113,11 +113,7 @@ internal sealed class CopyHistory(string spoolDir)
 
     private void Write(string key, string text)
     {
-        if (!Directory.Exists(_directory))
-        {
-            Directory.CreateDirectory(_directory);
-            DurableFile.FlushDirectory(spoolDir);
-        }
+        Directory.CreateDirectory(_directory);
         DurableFile.Replace(Path.Combine(_directory, key), Encoding.ASCII.GetBytes(text));
     }
 }

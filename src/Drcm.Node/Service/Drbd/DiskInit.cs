@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Drbd;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
@@ -70,8 +71,9 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return whyNot;
         try
         {
-            using var file = new StreamWriter(new FileStream(setup.File, FileMode.CreateNew));
-            await file.WriteAsync(setup.Text.AsMemory(), cancellationToken);
+            using (var file = new StreamWriter(new FileStream(setup.File, FileMode.CreateNew)))
+                await file.WriteAsync(setup.Text.AsMemory(), cancellationToken);
+            DurableFile.Flush(setup.File);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

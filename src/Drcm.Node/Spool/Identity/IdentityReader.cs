@@ -64,6 +64,7 @@ internal static class IdentityReader
     {
         Prepare("log_dir", local.LogDir);
         Prepare("spool_dir", local.SpoolDir);
+        DurableFile.FlushIfNew(local.SpoolDir);
     }
 
     /// <summary>Tries what a start would do, and leaves nothing behind. Of missing directories, the outermost is

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Connection;
+using Drcm.Consensus.Inspection;
 using Drcm.Integration.Tests.Cli;
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.StateMachine.Views.Protocol;
@@ -26,9 +27,28 @@ public sealed class StoredClusterTests : IDisposable
     [InlineData(StoredSample.Three)]
     [InlineData(StoredSample.ThirdThree)]
     [InlineData(StoredSample.FourthThree)]
-    public async Task Start_OnTheFilesOfAKilledDaemon_IsInTheSameCluster(string name)
+    [InlineData(StoredSample.FifthThree)]
+    public Task Start_OnTheFilesOfAKilledDaemon_IsInTheSameCluster(string name) =>
+        AssertSameClusterAsync(StoredSample.Unpack(name, _files.Root));
+
+    /// <summary>Release 1fe58019 flushed neither <c>format</c> nor the files of the engine.</summary>
+    [Fact]
+    public async Task Start_PowerCutHasEmptiedWhatWasNotFlushed_IsInTheSameClusterAndHasItsFormatAgain()
     {
-        var sample = StoredSample.Unpack(name, _files.Root);
+        var sample = StoredSample.Unpack(StoredSample.FifthThree, _files.Root);
+        var log = Path.Combine(sample.SpoolOf("n1"), "raft");
+        var format = Path.Combine(log, "format");
+        foreach (var file in Directory.GetFiles(Path.Combine(log, "engine")).Append(format))
+            await File.WriteAllTextAsync(file, "", Test);
+        Assert.True(new StoredLog(sample.SpoolOf("n1")).Verify().IsSound);
+
+        await AssertSameClusterAsync(sample);
+
+        Assert.StartsWith("drcm-log 2", await File.ReadAllTextAsync(format, Test), StringComparison.Ordinal);
+    }
+
+    private async Task AssertSameClusterAsync(StoredSample sample)
+    {
         var stored = sample.Printed("status");
         var applied = stored.GetProperty("cluster").GetProperty("applied").GetInt64();
         string[] words =
@@ -63,6 +83,7 @@ public sealed class StoredClusterTests : IDisposable
                 "applied",
                 "config_matches",
                 "paths",
+                "round_trip_ms",
                 "version"
             );
             Assert.True(status.GetProperty("cluster").GetProperty("config_matches").GetBoolean());

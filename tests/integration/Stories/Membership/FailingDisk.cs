@@ -4,9 +4,12 @@ using Xunit;
 namespace Drcm.Integration.Tests.Stories.Membership;
 
 /// <summary>An ext4 file system on a loop device. A test can simulate an error, after which the kernel makes the file
-/// system read-only although files are open.</summary>
+/// system read-only although files are open, or a power cut.</summary>
 internal sealed class FailingDisk(string directory, string device) : IAsyncDisposable
 {
+    /// <summary>With that interval of the journal, only a flush stores a name while a test runs.</summary>
+    private const string Options = "loop,errors=remount-ro,commit=600";
+
     public static bool IsPossible =>
         File.Exists("/dev/loop-control") && File.Exists("/usr/sbin/mkfs.ext4") && Directory.Exists("/sys/fs/ext4");
 
@@ -22,7 +25,7 @@ internal sealed class FailingDisk(string directory, string device) : IAsyncDispo
         await using (var image = new FileStream(Image(directory), FileMode.CreateNew))
             image.SetLength(mebibytes * 1024L * 1024);
         await MustAsync("/usr/sbin/mkfs.ext4", ["-q", "-F", Image(directory)], cancellationToken);
-        await MustAsync("mount", ["-o", "loop,errors=remount-ro", Image(directory), directory], cancellationToken);
+        await MustAsync("mount", ["-o", Options, Image(directory), directory], cancellationToken);
         File.SetUnixFileMode(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var source = await MustAsync("findmnt", ["-no", "SOURCE", directory], cancellationToken);
         return new FailingDisk(directory, Path.GetFileName(source.Trim()));
@@ -34,6 +37,17 @@ internal sealed class FailingDisk(string directory, string device) : IAsyncDispo
     public Task FreezeAsync() => MustAsync("fsfreeze", ["--freeze", directory], CancellationToken.None);
 
     public Task ThawAsync() => MustAsync("fsfreeze", ["--unfreeze", directory], CancellationToken.None);
+
+    /// <summary>Loses all that is not flushed: a copy of the device takes the place of the file system. Nothing may
+    /// write meanwhile, and <see cref="Fail"/> does not work afterwards.</summary>
+    public async Task CutPowerAsync(CancellationToken cancellationToken)
+    {
+        var copy = $"{Image(directory)}.cut";
+        await MustAsync("cp", [Image(directory), copy], cancellationToken);
+        await MustAsync("umount", ["-l", directory], cancellationToken);
+        File.Move(copy, Image(directory), overwrite: true);
+        await MustAsync("mount", ["-o", Options, Image(directory), directory], cancellationToken);
+    }
 
     public async ValueTask DisposeAsync() =>
         await RunProgram.ToEndAsync("umount", ["-l", directory], CancellationToken.None);
