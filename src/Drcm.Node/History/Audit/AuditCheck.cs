@@ -16,12 +16,18 @@ internal sealed class AuditCheck(string path)
     /// <summary>Most differences that are listed. If there are more, the list ends with a note.</summary>
     private const int FindingsMax = 20;
 
-    private static readonly (string Table, string Live)[] Tables =
+    /// <summary>All but <c>detail</c>. The log does not contain that text: the release that writes a row words it from
+    /// the fields of the event, so two releases may differ in it. Every other text is a name or comes from the
+    /// log.</summary>
+    private const string EventColumns =
+        "id, idx, ordinal, term, at_ms, actor, event, node, resource, slot, token, reason, is_effective";
+
+    private static readonly (string Table, string Columns, string Live)[] Tables =
     [
-        ("events", "id >= ($1 + 1) * 2048 and id < ($2 + 1) * 2048"),
-        ("ownership", "token > $1 or until_idx is null or until_idx > $1"),
-        ("outages", "from_idx > $1 or until_idx is null or until_idx > $1"),
-        ("node_intervals", "from_idx > $1 or until_idx is null or until_idx > $1"),
+        ("events", EventColumns, "id >= ($1 + 1) * 2048 and id < ($2 + 1) * 2048"),
+        ("ownership", "*", "token > $1 or until_idx is null or until_idx > $1"),
+        ("outages", "*", "from_idx > $1 or until_idx is null or until_idx > $1"),
+        ("node_intervals", "*", "from_idx > $1 or until_idx is null or until_idx > $1"),
     ];
 
     private readonly ImmutableArray<string>.Builder _findings = ImmutableArray.CreateBuilder<string>();
@@ -87,8 +93,8 @@ internal sealed class AuditCheck(string path)
         if (trail is null)
             Begin(database, state, begin);
         rows.Flush();
-        foreach (var (table, condition) in Tables)
-            Compare(database, table, condition, begin, applied);
+        foreach (var (table, columns, condition) in Tables)
+            Compare(database, table, columns, condition.Replace("$1", $"{begin}").Replace("$2", $"{applied}"));
         return Answer(
             $"compared {compared} entries of the log, {begin.Value + 1} to {applied}, and the open rows"
                 + (
@@ -127,17 +133,16 @@ internal sealed class AuditCheck(string path)
         return new AuditTrail(state, known);
     }
 
-    private void Compare(AuditDatabase database, string table, string condition, LogIndex begin, LogIndex applied)
+    private void Compare(AuditDatabase database, string table, string columns, string live)
     {
-        var live = condition.Replace("$1", $"{begin}").Replace("$2", $"{applied}");
         foreach (var row in Texts(database, Except("main", "kept")))
             Find($"{table}: the log has {row}, and the history does not");
         foreach (var row in Texts(database, Except("kept", "main")))
             Find($"{table}: the history has {row}, and the log does not");
 
         string Except(string from, string other) =>
-            $"select * from (select * from {from}.{table} where {live} except select * from {other}.{table} where "
-            + $"{live}) limit {FindingsMax + 1}";
+            $"select * from (select {columns} from {from}.{table} where {live} "
+            + $"except select {columns} from {other}.{table} where {live}) limit {FindingsMax + 1}";
     }
 
     private void Find(string finding)

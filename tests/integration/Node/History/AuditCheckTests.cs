@@ -74,6 +74,16 @@ public sealed class AuditCheckTests : IDisposable
         );
     }
 
+    /// <summary>Release a082b0a6 wrote "no standby" where 1fe58019 wrote "no replica".</summary>
+    [Fact]
+    public async Task Verify_AnotherReleaseHasWordedTheDetails_Agrees()
+    {
+        Assert.NotEmpty(_file.Query($"select detail from events where detail is not null and idx > {_now[0].Index}"));
+        _file.Change("update event_rows set detail = 'in other words: ' || detail");
+
+        Assert.True((await VerifyAsync(_now, _log.State)).IsSound);
+    }
+
     [Fact]
     public async Task Verify_LiveStateThatTheLogDoesNotComeTo_IsFound()
     {

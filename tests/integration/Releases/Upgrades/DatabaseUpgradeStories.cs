@@ -1,4 +1,5 @@
 using Drcm.Chaos.Databases;
+using Drcm.Integration.Tests.Node.History;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Integration.Tests.Stories.Postgres;
 using Drcm.StateMachine;
@@ -34,6 +35,16 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
     public Task Upgrade_DaemonsOfTheThirdReleaseAreStopped_NoRowIsLostAndATakeoverWorks() =>
         UpgradeAsync(EarlierReleases.Third, d => d.TerminateAsync(Test), [2, 1, 3]);
 
+    [Full]
+    [Fact]
+    public Task Upgrade_DaemonsOfTheFourthReleaseAreExchanged_NoRowIsLostAndATakeoverWorks() =>
+        UpgradeAsync(EarlierReleases.Fourth, d => d.KillAsync(Test), [1, 2, 3]);
+
+    [Full]
+    [Fact]
+    public Task Upgrade_DaemonsOfTheFourthReleaseAreStopped_NoRowIsLostAndATakeoverWorks() =>
+        UpgradeAsync(EarlierReleases.Fourth, d => d.TerminateAsync(Test), [2, 1, 3]);
+
     private async Task UpgradeAsync(string release, Func<HostDaemon, Task> end, int[] order)
     {
         var old = await releases.DaemonAsync(release);
@@ -43,6 +54,7 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
         // So the history has more than one promotion of the earlier release.
         await shop.MoveAsync(shop[2]);
         await shop.UntilRowAsync(notBy: shop[1]);
+        await LoseBothReplicasAsync(shop);
         var copies = await CopiesAsync(shop);
 
         foreach (var daemon in order.Select(n => shop[n]))
@@ -69,6 +81,8 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
             await shop.UntilRowAsync();
         }
         await shop.UntilAsync("all features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest);
+        foreach (var daemon in shop.Hosts.Daemons)
+            await HostHistory.AuditAsync(daemon, ["verify"], Test);
 
         var primary = await shop.UntilWholeAsync();
         await primary.PowerOffAsync(Test);
@@ -79,6 +93,24 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
         await shop.NoRowIsLostAsync();
         foreach (var daemon in shop.Hosts.Daemons)
             Assert.Empty(await SiteFolders.DamagedAsync(daemon.Host, Test));
+    }
+
+    /// <summary>For a moment, commits wait for no replica. The releases have different words for that in their
+    /// histories.</summary>
+    private static async Task LoseBothReplicasAsync(ShopCluster shop)
+    {
+        var primary = await shop.UntilWholeAsync();
+        var port = await ShopCluster.RunAsync(primary, "sql 'show port'");
+        await ChangeRuleAsync("add");
+        await ShopCluster.RunAsync(primary, "sql 'select pg_terminate_backend(pid) from pg_stat_replication'");
+        await shop.UntilAsync("commits wait for no replica", s => s.Databases[0].Needed == 0);
+        await ChangeRuleAsync("del");
+
+        async Task ChangeRuleAsync(string verb)
+        {
+            foreach (var replica in shop.Hosts.Daemons.Where(d => d != primary))
+                await ShopCluster.RunAsync(replica, $"ip rule {verb} ipproto tcp dport {port} prohibit");
+        }
     }
 
     private static async Task<string> CopiesAsync(ShopCluster shop) =>

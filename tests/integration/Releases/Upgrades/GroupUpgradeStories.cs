@@ -97,6 +97,16 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
     public Task Upgrade_FromTheThirdReleaseLeaderLast_NothingRunsTwice() =>
         UpgradeAsync(EarlierReleases.Third, LeaderLast);
 
+    [Full]
+    [Fact]
+    public Task Upgrade_FromTheFourthReleaseLeaderFirst_NothingRunsTwice() =>
+        UpgradeAsync(EarlierReleases.Fourth, LeaderFirst);
+
+    [Full]
+    [Fact]
+    public Task Upgrade_FromTheFourthReleaseLeaderLast_NothingRunsTwice() =>
+        UpgradeAsync(EarlierReleases.Fourth, LeaderLast);
+
     private static int LeaderFirst(int node, int leader) => node == leader ? 0 : 1;
 
     private static int LeaderLast(int node, int leader) => node == leader ? 1 : 0;
@@ -145,6 +155,7 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         Assert.True(applied.Exit == 0, applied.Errors);
         await AtHomeAsync();
         AssertNothingRanTwice();
+        await _cluster.VerifyHistoriesAsync(Test);
     }
 
     /// <summary>Moves a group and back, and checks that nothing else moves.</summary>

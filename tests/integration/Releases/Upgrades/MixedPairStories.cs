@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Node.History;
 using Drcm.Integration.Tests.Node.Peers.Solo;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.Views.Protocol.Requests;
@@ -26,6 +27,11 @@ public sealed class MixedPairStories(EarlierReleases releases)
     [Fact]
     public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
         PowerOffEachAsync(EarlierReleases.Third);
+
+    [Full]
+    [Fact]
+    public Task PowerOff_EachInTurnWithTheFourthRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
+        PowerOffEachAsync(EarlierReleases.Fourth);
 
     /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other
     /// release.</summary>
@@ -69,6 +75,7 @@ public sealed class MixedPairStories(EarlierReleases releases)
             Assert.Contains(gone.LastLines(int.MaxValue), l => l.Contains("from a snapshot", StringComparison.Ordinal));
         }
         Assert.Equal(0, observer.DoubleSamples);
+        await HostHistory.AuditAsync(cluster.Daemons[1], ["verify"], Test);
     }
 
     /// <summary>Waits until everything runs at home, either node may continue alone, and both have the same state at

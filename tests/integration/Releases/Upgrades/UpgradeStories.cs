@@ -51,6 +51,7 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
             await ReplaceAsync(node, program: null);
         foreach (var node in All)
             await _cluster.UntilEventAsync(node, "features.enabled", about: null, Test);
+        await _cluster.VerifyHistoriesAsync(Test);
 
         Assert.Equal(0, await _cluster.TerminateAsync(Upgraded, Test));
         Start(Upgraded, old);
@@ -70,6 +71,11 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
     public Task Upgrade_FromTheThirdRelease_EitherReleaseLeadsTheOtherUntilNewFeaturesCome() =>
         UpgradeAsync(EarlierReleases.Third);
 
+    [Full]
+    [Fact]
+    public Task Upgrade_FromTheFourthRelease_EitherReleaseLeadsTheOtherUntilNewFeaturesCome() =>
+        UpgradeAsync(EarlierReleases.Fourth);
+
     private async Task UpgradeAsync(string release)
     {
         var old = await releases.DaemonAsync(release);
@@ -84,6 +90,7 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
                 s => s.Cluster.FeatureLevel == FeatureLevel.Newest,
                 Test
             );
+        await _cluster.VerifyHistoriesAsync(Test);
 
         Assert.Equal(0, await _cluster.TerminateAsync(Upgraded, Test));
         Start(Upgraded, old);

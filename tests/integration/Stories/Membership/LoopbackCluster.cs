@@ -158,6 +158,16 @@ internal sealed class LoopbackCluster : IDisposable
             : RunProgram.ToEndAsync(program, arguments, cancellationToken);
     }
 
+    /// <summary>Runs <c>drcm audit verify</c> on each running node. It has to succeed.</summary>
+    public async Task VerifyHistoriesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var node in _runs.Keys)
+        {
+            if (await RunAsync(node, ["audit", "verify"], cancellationToken) is { Exit: not 0 } run)
+                throw new InvalidOperationException($"drcm audit verify on {Name(node)}: {run.Output}{run.Errors}");
+        }
+    }
+
     /// <summary>The nodes that run the application according to the files, separated by blanks; empty: none.</summary>
     public string RunnerOf(string application) =>
         string.Join(
