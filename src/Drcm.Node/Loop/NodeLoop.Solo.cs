@@ -25,6 +25,9 @@ internal sealed partial class NodeLoop
     /// events are not part of the history that counts.</summary>
     public string? LostHistory { get; private set; }
 
+    /// <summary>Called on any thread when a new generation counts, before its log opens.</summary>
+    public Action<FormerLogEnd>? LogEnds { get; set; }
+
     /// <summary>Probes the arbitrators and the peer's host. The core has taken the start time of the sample before this
     /// call (T1).</summary>
     void INodeEffects.Sample(long id)
@@ -84,17 +87,19 @@ internal sealed partial class NodeLoop
     )
     {
         var state = known;
+        IReadOnlyList<CommittedEntry> last = [];
         var beginning = new GenerationBeginning(
             LogGenerations.Of(promises.Generation),
             known.Version.Value,
             entries =>
             {
-                state = first(Fold(known, entries));
+                (state, last) = (first(Fold(known, entries)), entries);
                 return new FirstState(state.Version.Value, StateSnapshot.Encode(state));
             },
             () =>
             {
                 _parts.Promises.Write(promises);
+                LogEnds?.Invoke(new FormerLogEnd(known.Version, last, state.Version));
                 Post(now =>
                 {
                     _core.LeadershipChanged(now, isLeading: false);

@@ -44,6 +44,7 @@ internal sealed class AuditProjector : IDisposable
         Applied = Committed = new LogIndex(database.Number(AppliedKey));
         _known = OpenRowsReader.Read(database.Connection);
         _badChecks = new StoredBadChecks(database);
+        FalseGaps.Remove(database);
         if (Applied == LogIndex.None)
             _trail = new AuditTrail(ClusterState.Empty, _known);
     }
@@ -73,6 +74,16 @@ internal sealed class AuditProjector : IDisposable
             Replay(entry);
         else
             Append(entry);
+    }
+
+    /// <summary>Takes the last entries of the former log, unless earlier ones are missing. Call directly before the
+    /// snapshot with which the new log begins.</summary>
+    public void Take(FormerLogEnd end)
+    {
+        if (_trail is null || Applied < end.After)
+            return;
+        foreach (var entry in end.Entries)
+            Take(entry);
     }
 
     /// <summary>Adds the run of a script that has ended on this node.</summary>
@@ -126,14 +137,12 @@ internal sealed class AuditProjector : IDisposable
         if (state.Version <= Applied)
             return;
         Begin();
-        _rows.Gap(
-            new LogIndex(Applied.Value + 1),
-            state.Version,
-            _wallClock.GetUtcNow(),
-            Applied == LogIndex.None
-                ? "this node's log begins with a snapshot: what came before is on the nodes that were there"
-                : "the log was compacted, or this node fell far behind, before these events were written here"
-        );
+        if (HistoryGaps.Exists(Applied, state))
+        {
+            var why = HistoryGaps.Why(Applied, state);
+            _rows.Gap(new LogIndex(Applied.Value + 1), state.Version, _wallClock.GetUtcNow(), why);
+            Gaps++;
+        }
         _rows.Flush();
         // The tables contain everything that the former trail knew, including the rows of this transaction.
         _trail = AuditTrail.Resume(state, OpenRowsReader.Read(_database.Connection), _rows);
@@ -141,7 +150,6 @@ internal sealed class AuditProjector : IDisposable
         _badChecks.Keep(state, AuditTrail.NewestTime(state));
         NoteRepairs(state);
         Applied = state.Version;
-        Gaps++;
     }
 
     private void Append(CommittedEntry entry)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Drcm.Consensus;
+using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -34,6 +35,7 @@ internal sealed partial class AuditWriter : IDisposable
     private long _applied;
     private readonly ChangeSignal _advance = new();
     private volatile string? _trouble;
+    private volatile FormerLogEnd? _formerEnd;
     private long? _prunedAt;
 
     public AuditWriter(IReplicatedLog log, AuditOptions options, TimeProvider wallClock, ILogger<AuditWriter> logger)
@@ -69,6 +71,9 @@ internal sealed partial class AuditWriter : IDisposable
         _runs.Enqueue(ScriptRunRow.Of(call, result, _wallClock.GetUtcNow()));
         _news.Set();
     }
+
+    /// <summary>Call before the log of a new generation opens. Any thread; never waits.</summary>
+    public void LogEnds(FormerLogEnd end) => _formerEnd = end;
 
     /// <summary>Writes everything that is committed in the log by now, unless the disk takes too long.</summary>
     public void Dispose()
@@ -129,7 +134,7 @@ internal sealed partial class AuditWriter : IDisposable
             if (!isIdle)
             {
                 var gaps = projector.Gaps;
-                projector.Take(entry);
+                Take(projector, entry);
                 if (projector.Gaps > gaps)
                     LogGap(entry.Index);
                 if (projector.Mended && !isMended)
@@ -162,8 +167,15 @@ internal sealed partial class AuditWriter : IDisposable
     {
         using var reader = new AuditReader(_log, _news, projector.Applied.Value);
         while (reader.TryNext(out var entry))
-            projector.Take(entry);
+            Take(projector, entry);
         Commit(database, projector);
+    }
+
+    private void Take(AuditProjector projector, CommittedEntry entry)
+    {
+        if (entry.IsSnapshot && _formerEnd is { } end && end.NewLogAt.Value == entry.Index)
+            projector.Take(end);
+        projector.Take(entry);
     }
 
     private void Commit(AuditDatabase database, AuditProjector projector)

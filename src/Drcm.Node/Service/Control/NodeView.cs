@@ -163,11 +163,10 @@ internal sealed class NodeView(
             (state, var applied) = AppliedEntry.Take(state, entry);
             if (index > after)
             {
-                if (applied is null)
+                if (applied is null && HistoryGaps.Exists(after, state))
                     yield return EventLines.Gap(after, index < upTo ? index : upTo, new Term(entry.Term), state);
-                else
-                    foreach (var line in applied.Lines)
-                        yield return line;
+                foreach (var line in applied?.Lines ?? [])
+                    yield return line;
             }
             if (index >= upTo)
                 yield break;

@@ -1,7 +1,10 @@
+using System.Text.Json;
+using Drcm.Integration.Tests.Node.History;
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.Node.History.AuditTool;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Drcm.TestHosts;
@@ -34,6 +37,7 @@ public sealed class PairStories
         );
         Record("host gone to its address on the other one", taken.At - lost);
         await cluster.UntilAsync(survivor, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
+        await AssertNoGapAsync(cluster, survivor);
 
         await RepairAsync(cluster);
         Assert.Equal(before + 1, (await cluster.StatusAsync(gone, Test)).Cluster.Pair!.Generation);
@@ -189,6 +193,28 @@ public sealed class PairStories
 
         await RepairAsync(cluster);
         Assert.Equal(0, observer.DoubleSamples);
+    }
+
+    /// <summary>Neither the history nor a reader that had every event before the takeover finds a gap.</summary>
+    private static async Task AssertNoGapAsync(ClusterOfHosts cluster, HostDaemon survivor)
+    {
+        var history = "";
+        await cluster.UntilAsync(
+            "the history has the takeover",
+            async limit =>
+                (history = await HostHistory.AuditAsync(survivor, ["--since", "1h", "--json"], limit)).Contains(
+                    "quorum.solo_entered",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
+        using var json = JsonDocument.Parse(history);
+        Assert.Empty(json.RootElement.GetProperty("gaps").EnumerateArray());
+        var begin = (await ClusterOfHosts.EventsAsync(survivor, Test)).Single(e => e.Event == EventLines.GapName).Index;
+        Assert.DoesNotContain(
+            await survivor.Control.EventsAsync(new EventsRequest(begin - 1), Test).ToArrayAsync(Test),
+            e => e.Event == EventLines.GapName
+        );
     }
 
     /// <summary>A new pair with everything at home, in which either node may continue alone.</summary>
