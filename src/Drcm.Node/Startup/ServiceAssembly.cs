@@ -48,7 +48,7 @@ internal sealed class ServiceAssembly
         Audit = new AuditWriter(log, auditOptions, TimeProvider.System, loggers.CreateLogger<AuditWriter>());
         resources.Logs.Ended = Audit.Ran;
         core.Compaction.BeforeCompaction = Audit.ReachAsync;
-        loop.LogEnds = Audit.LogEnds;
+        loop.LogEnds = end => Audit.LogEnds(end.Since(Audit.Applied, peers.History));
         _forecasts = new ForecastHandler(identity.Id.Value, log, log.Requests, loop, auditFile);
         SetAside = SetAsideAssembly.Keeper(identity.Id, resources.Safety, loop, commands);
         var pauses = new PauseHistory(local.SpoolDir, identity.Id.Value);

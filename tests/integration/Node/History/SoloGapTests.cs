@@ -80,19 +80,28 @@ public sealed class SoloGapTests : IDisposable
         Assert.Equal([$"{missed.Index}|{missed.Index}"], _file.Query(Gaps));
     }
 
-    /// <summary>The leader has appended two entries that the dead node never confirmed.</summary>
-    /// <param name="unread">How many of the entries before them the writer lacks.</param>
+    /// <summary>The last two entries were never committed. The node has applied the one before them, and the writer
+    /// has not read it yet.</summary>
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task Run_FormerLogEndsWithUncommittedEntries_HasAGapOnlyIfEarlierOnesAreMissing(int unread)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Run_FormerLogEndsWithUnreadEntries_HasAGapOnlyIfOneIsNotInMemory(bool isInMemory)
     {
+        var (history, state) = (new EventHistory(), ClusterState.Empty);
+        foreach (var entry in _former[..^2])
+        {
+            (state, var applied) = AppliedEntry.Take(state, entry);
+            history.Add(applied!.Index, applied.Term, applied.Batch, applied.Events, state);
+        }
+        if (!isInMemory)
+            history.Restored(state);
+        var end = new FormerLogEnd(state.Version, _former[^2..], new LogIndex(Begin));
         var log = new GrowingLog();
-        log.Add([.. _former[..^(2 + unread)], .. _alone]);
+        log.Add([.. _former[..^3], .. _alone]);
         var options = new AuditOptions(_file.Path, TimeSpan.FromDays(36_500), long.MaxValue);
         using (var writer = new AuditWriter(log, options, TimeProvider.System, NullLogger<AuditWriter>.Instance))
         {
-            writer.LogEnds(new FormerLogEnd(new LogIndex(_former[^3].Index), _former[^2..], new LogIndex(Begin)));
+            writer.LogEnds(end.Since(new LogIndex(_former[^4].Index), history));
             writer.Start();
             await Wait.UntilAsync(
                 "the history has the new log",
@@ -101,8 +110,11 @@ public sealed class SoloGapTests : IDisposable
             );
         }
 
-        Assert.Equal(unread, _file.Query(Gaps).Count);
-        Assert.Equal(1 - unread, _file.Query($"select distinct idx from events where idx = {Begin - 1}").Count);
+        Assert.Equal(isInMemory ? 0 : 1, _file.Query(Gaps).Count);
+        Assert.Equal(
+            _former[..^(isInMemory ? 0 : 3)].Select(entry => $"{entry.Index}"),
+            _file.Query($"select distinct idx from events where idx < {Begin} order by idx")
+        );
     }
 
     [Fact]

@@ -81,6 +81,7 @@ public sealed class PairStories
             s => s.Cluster is { HasQuorum: true, Pair.IsAlone: true },
             Test
         );
+        await AssertNoGapAsync(cluster, cluster.Daemons[1]);
         await RepairAsync(cluster);
         Assert.Equal(0, observer.DoubleSamples);
     }
