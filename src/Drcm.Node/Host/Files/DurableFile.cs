@@ -30,6 +30,16 @@ internal static class DurableFile
         FlushDirectory(Path.GetDirectoryName(path)!);
     }
 
+    /// <summary>Deletes a file, if it exists, so that no power cut brings it back.</summary>
+    /// <exception cref="IOException">The file may still be there.</exception>
+    public static void Delete(string path)
+    {
+        if (!Path.Exists(path))
+            return;
+        File.Delete(path);
+        FlushDirectory(Path.GetDirectoryName(path)!);
+    }
+
     /// <summary>Flushes a file that was written in its place, and its name where the directory allows that.</summary>
     /// <exception cref="IOException">The content is not stored.</exception>
     public static void Flush(string path)

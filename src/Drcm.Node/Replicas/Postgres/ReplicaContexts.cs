@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
@@ -199,7 +200,7 @@ internal sealed class ReplicaContexts(
     /// <summary>Deletes the stored state, so that the node may take a base backup although its data have
     /// vanished.</summary>
     /// <exception cref="IOException">The spool cannot be written.</exception>
-    public void GiveUpReplica(string database) => File.Delete(PathOf(database));
+    public void GiveUpReplica(string database) => DurableFile.Delete(PathOf(database));
 
     private ReplicaStateFile StateFileOf(string database) => new(PathOf(database), self);
 

@@ -9,6 +9,8 @@ using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.TestHosts;
 using Xunit;
+using Agreed = Drcm.Node.Replicas.Postgres.Data.Agreed;
+using Agreement = Drcm.Node.Replicas.Postgres.Data.Agreement;
 using PlacedFiles = daemon::Drcm.Node.Host.Files.PlacedFiles;
 
 namespace Drcm.Integration.Tests.Node.Spool;
@@ -118,6 +120,19 @@ public sealed class PowerCutTests : IDisposable
         await AssertKeptAsync(disk, Config);
         placed.Move(Config, kept);
         await AssertKeptAsync(disk, kept);
+    }
+
+    [Fact]
+    public async Task ConsentToReplaceData_Forgotten_DoesNotReturn()
+    {
+        await using var disk = await MountAsync(Disk);
+        var consent = new Agreement(Path.Combine(Disk, "shop"), TimeProvider.System);
+        consent.Store(new Agreed("data", "an operator"));
+
+        consent.Forget();
+        await disk.CutPowerAsync(Test);
+
+        Assert.Empty(Directory.GetFiles(Disk));
     }
 
     private static Task<FailingDisk> MountAsync(string directory)

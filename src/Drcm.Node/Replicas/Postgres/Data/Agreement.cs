@@ -53,7 +53,7 @@ internal sealed class Agreement(string stateFilePath, TimeProvider time)
         );
 
     /// <exception cref="IOException">The consent still counts.</exception>
-    public void Forget() => File.Delete(_path);
+    public void Forget() => DurableFile.Delete(_path);
 
     /// <summary>Whether <c>drcm node join</c> has just asked about that cluster. True at most once, so that the consent
     /// covers only the data that the node finds first.</summary>
@@ -61,7 +61,7 @@ internal sealed class Agreement(string stateFilePath, TimeProvider time)
     public bool TakeJoin(string cluster)
     {
         var isAgreed = ReadIfNotExpired(_joinPath).TrimEnd('\n') == cluster;
-        File.Delete(_joinPath);
+        DurableFile.Delete(_joinPath);
         return isAgreed;
     }
 

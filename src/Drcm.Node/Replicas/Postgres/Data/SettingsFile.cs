@@ -45,7 +45,7 @@ internal sealed class SettingsFile(string path)
     /// <exception cref="IOException">The file is not removed.</exception>
     public void Forget()
     {
-        File.Delete(path);
+        DurableFile.Delete(path);
         (_kept, Refused, AtLastStart) = (null, null, null);
     }
 }

@@ -68,7 +68,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
         settings.Restore();
         new RewindMark(_files).Remove();
         context.StateFile.AdoptName(name);
-        File.Delete(_offerFile);
+        DurableFile.Delete(_offerFile);
     }
 
     private void SetAsideFormerData(string folder, FormerData former)

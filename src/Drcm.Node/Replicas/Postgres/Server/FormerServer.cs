@@ -38,13 +38,7 @@ internal sealed class FormerServer(ReplicaContext context)
     }
 
     /// <exception cref="IOException">It is still noted.</exception>
-    public void Forget()
-    {
-        if (!IsNoted)
-            return;
-        File.Delete(_recordFile);
-        DurableFile.FlushDirectory(Path.GetDirectoryName(_recordFile)!);
-    }
+    public void Forget() => DurableFile.Delete(_recordFile);
 
     /// <summary>Removes drcm's settings, restores the recorded ones, and starts the server without drcm.</summary>
     /// <exception cref="DatabaseException">The unit is still masked; it may be repeated.</exception>

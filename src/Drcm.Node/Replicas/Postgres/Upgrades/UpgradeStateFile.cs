@@ -60,11 +60,8 @@ internal sealed class UpgradeStateFile(ReplicaStateFile replicaState)
     /// <exception cref="IOException">It may still be noted.</exception>
     public void Forget()
     {
-        foreach (var path in (string[])[FolderListPath, _path])
-        {
-            File.Delete(path);
-            DurableFile.FlushDirectory(Path.GetDirectoryName(path)!);
-        }
+        DurableFile.Delete(FolderListPath);
+        DurableFile.Delete(_path);
     }
 
     /// <summary>Completes the upgrade if cm.cfg names the new cluster: the former data are left to the administrator,
