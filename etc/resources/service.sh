@@ -132,14 +132,17 @@ start_service() {
         control start || fail "$name did not start; its own log says why"
         return 0
     fi
-    local units socket
+    local units unit socket
     units=$(units)
     # A service may need its socket. The last stop has stopped it, and only a service that requires it starts it again.
     [ -z "$alone" ] || for socket in $(triggers $units | grep '\.socket$'); do
         ! systemctl is-enabled --quiet -- "$socket" || systemctl start -- "$socket"
     done
     # A unit that failed too often is refused a start until it is cleared; the cluster has its own threshold.
-    systemctl reset-failed -- $units 2>/dev/null
+    # One that is still stopping keeps its result, or the journal would show a planned restart as a crash.
+    for unit in $units; do
+        [ "$(property ActiveState "$unit")" = deactivating ] || systemctl reset-failed -- "$unit" 2>/dev/null
+    done
     # systemd may call it started before its program has been executed, or without the units of its databases.
     systemctl start -- $units && is_running && return 0
     # 203: the program of the unit could not be executed.
@@ -158,9 +161,18 @@ ended_early() {
 # drcm would stop all parts for that, so one crashed database among several is started here.
 has_crashed() {
     [ -n "${DRCM_ACTION:-}" ] && has_systemd || return 1
-    local results
-    results=$(systemctl show -p Result -- $(units))
-    [[ $results = Result=* && $results != *=success* ]]
+    local facts=Result,ExecMainCode,ExecMainStatus,RestartForceExitStatus
+    systemctl show -p $facts,ExecMainStartTimestampMonotonic,ActiveExitTimestampMonotonic -- $(units) |
+        awk -v RS= -F '[=\n]' '{
+            for (i = 1; i < NF; i += 2) of[$i] = $(i + 1)
+            # A timeout after a complete start is the end of RuntimeMaxSec, or a slow stop.
+            began = of["ExecMainStartTimestampMonotonic"] + 0
+            is_recycled = of["Result"] == "timeout" && began > 0 && began <= of["ActiveExitTimestampMonotonic"] + 0
+            # A program may ask for a restart with its exit code, as MySQL does for RESTART.
+            codes = " " of["RestartForceExitStatus"] " "
+            has_asked = of["ExecMainCode"] == 1 && index(codes, " " of["ExecMainStatus"] " ")
+            crashes += of["Result"] != "" && of["Result"] != "success" && !is_recycled && !has_asked
+        } END { exit !(NR > 0 && crashes == NR) }'
 }
 
 # systemd is stopping or starting the service, for example in a restart by hand. The end of its processes is no failure then.

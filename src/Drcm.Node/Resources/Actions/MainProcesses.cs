@@ -9,6 +9,8 @@ namespace Drcm.Node.Resources.Actions;
 /// <summary>Finds the processes whose end may be the end of a resource.</summary>
 internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRunner runner)
 {
+    private const string Properties = "MainPID,ConsistsOf,InvocationID,NRestarts,RestartForceExitStatus";
+
     /// <summary>systemctl answers within milliseconds, or hangs.</summary>
     private static readonly TimeSpan UnitTimeout = TimeSpan.FromSeconds(1);
 
@@ -56,13 +58,19 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
             return [];
         var unit = await ShowAsync([service.ServiceName]);
         // Debian's postgresql.service has no process, but one unit for each database, which is PartOf it.
-        if (unit is ([], [_, ..], _, _))
-            unit = await ShowAsync(unit.Parts);
-        if (unit.Processes.Length > 0)
-            Crashes.Follow(resource.Id, unit.Invocations, unit.IsRestarted);
-        return unit.Processes;
+        if (ProcessesOf(unit) is [] && WordsOf(unit, "ConsistsOf") is [_, ..] parts)
+            unit = await ShowAsync(parts);
+        var processes = ProcessesOf(unit);
+        if (processes.Length > 0)
+            Crashes.Follow(
+                resource.Id,
+                WordsOf(unit, "InvocationID"),
+                isRestarted: WordsOf(unit, "NRestarts") is [not "0"],
+                WordsOf(unit, "RestartForceExitStatus")
+            );
+        return processes;
 
-        async Task<(int[] Processes, string[] Parts, string[] Invocations, bool IsRestarted)> ShowAsync(string[] units)
+        async Task<ILookup<string, string>> ShowAsync(string[] units)
         {
             var result = await runner.RunAsync(
                 new ScriptCall
@@ -71,26 +79,21 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
                     Action = ScriptAction.Status,
                     Context = context,
                     Timeout = UnitTimeout,
-                    Words = ["systemctl", "show", "-p", "MainPID,ConsistsOf,InvocationID,NRestarts", "--", .. units],
+                    Words = ["systemctl", "show", "-p", Properties, "--", .. units],
                 },
                 cancellationToken
             );
-            var values = result.Succeeded
-                ? result
-                    .Output.Split('\n')
-                    .Select(line => line.Split('=', 2))
-                    .Where(l => l.Length == 2)
-                    .ToLookup(l => l[0], l => l[1])
-                : null;
-            return (
-                [
-                    .. values?["MainPID"].Select(v => int.Parse(v, CultureInfo.InvariantCulture)).Where(id => id > 0)
-                        ?? [],
-                ],
-                [.. values?["ConsistsOf"].SelectMany(v => v.Split(' ', StringSplitOptions.RemoveEmptyEntries)) ?? []],
-                [.. values?["InvocationID"].Where(id => id.Length > 0) ?? []],
-                values?["NRestarts"].ToArray() is [not "0"]
-            );
+            return (result.Succeeded ? result.Output : "")
+                .Split('\n')
+                .Select(line => line.Split('=', 2))
+                .Where(l => l.Length == 2)
+                .ToLookup(l => l[0], l => l[1], StringComparer.Ordinal);
         }
     }
+
+    private static int[] ProcessesOf(ILookup<string, string> units) =>
+        [.. WordsOf(units, "MainPID").Select(v => int.Parse(v, CultureInfo.InvariantCulture)).Where(id => id > 0)];
+
+    private static string[] WordsOf(ILookup<string, string> units, string property) =>
+        [.. units[property].SelectMany(v => v.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
 }

@@ -43,7 +43,7 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                         *" ActiveState") show ActiveState $(state $unit) ;;
                         *" Type,ActiveState") printf 'Type=forking\nActiveState=%s\n\n' $(state $unit) ;;
                         *" ExecMain"*) cat /run/$unit.life 2>/dev/null ;;
-                        *" Result") cat /run/$unit.result 2>/dev/null ;;
+                        *" Result"*) cat /run/$unit.result 2>/dev/null; echo ;;
                         *" Job") echo "Job=$(cat /run/$unit.job 2>/dev/null)" ;;
                         *" LoadState,ActiveState"*)
                             printf 'LoadState=loaded\nActiveState=%s\n' $(state $unit)
@@ -234,6 +234,61 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
             """
         );
         Assert.Equal($"{exitCodes}\n", seen);
+    }
+
+    /// <summary>The values are those of systemd 252. A start that times out leaves the time at which the run before it
+    /// ended. Its own main process is younger, or has not started.</summary>
+    [Theory]
+    [InlineData("timeout", 100, 200, 2, 15, "0 0")] // RuntimeMaxSec
+    [InlineData("timeout", 100, 200, 1, 143, "0 0")]
+    [InlineData("timeout", 100, 0, 2, 15, "1 3")] // TimeoutStartSec
+    [InlineData("timeout", 300, 200, 2, 15, "1 3")]
+    [InlineData("timeout", 0, 200, 0, 0, "1 3")]
+    [InlineData("watchdog", 100, 200, 2, 6, "1 3")]
+    [InlineData("exit-code", 100, 200, 1, 16, "0 0")] // RestartForceExitStatus
+    [InlineData("exit-code", 100, 200, 1, 1, "1 3")]
+    [InlineData("signal", 100, 200, 2, 16, "1 3")]
+    public async Task Watch_SystemdCallsTheEndAFailure_APlannedOneIsNoCrash(
+        string result,
+        int started,
+        int left,
+        int code,
+        int status,
+        string exitCodes
+    )
+    {
+        host.StandIn("systemctl", Systemctl);
+        var seen = await host.ScenarioAsync(
+            $"""
+            mkdir -p /run/systemd/system
+            rm -f /run/web.active
+            printf '%s\n' Result={result} 'RestartForceExitStatus=16 75 PIPE' ExecMainCode={code} \
+                ExecMainStatus={status} ExecMainStartTimestampMonotonic={started} \
+                ActiveExitTimestampMonotonic={left} >/run/web.result
+            DRCM_ACTION=watch service.sh web watch 2>/dev/null; watched=$?
+            service.sh web status; echo $watched $?
+            rm -f /run/web.*
+            """
+        );
+        Assert.Equal($"{exitCodes}\n", seen);
+    }
+
+    /// <summary>Otherwise systemd would record the exit code after its own SIGTERM as the cause of the end.</summary>
+    [Theory]
+    [InlineData("ending", "start")]
+    [InlineData("failed", "reset-failed start")]
+    public async Task Start_UnitIsStillStopping_KeepsItsResult(string state, string calls)
+    {
+        host.StandIn("systemctl", Systemctl);
+        var seen = await host.ScenarioAsync(
+            $$"""
+            mkdir -p /run/systemd/system
+            rm -f /run/web.active; touch /run/web.{{state}}; : >/run/calls
+            service.sh web start; echo $(awk '$2 !~ /is-active|show/ { print $2 }' /run/calls)
+            rm -f /run/web.*
+            """
+        );
+        Assert.Equal($"{calls}\n", seen);
     }
 
     /// <summary>After a failure, drcm would stop the whole service.</summary>

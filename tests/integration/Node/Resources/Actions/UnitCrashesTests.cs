@@ -35,6 +35,33 @@ public sealed class UnitCrashesTests
         Assert.Equal(count, found);
     }
 
+    /// <summary>The lines are those of systemd 252, without times and cursors.</summary>
+    [Theory]
+    [InlineData("timeout", 143, false)]
+    [InlineData("exit-code", 16, false)]
+    [InlineData("exit-code", 1, true)]
+    [InlineData("exit-code", 160, true)]
+    [InlineData("signal", 16, true)]
+    [InlineData("watchdog", 6, true)]
+    [InlineData("oom-kill", 9, true)]
+    public async Task HasCrashed_SystemdCallsTheEndAFailure_APlannedOneIsNoCrash(
+        string result,
+        int status,
+        bool isCrash
+    )
+    {
+        var journal = $$"""
+            {"EXIT_STATUS":"{{status}}","MESSAGE_ID":"{{UnitCrashes.Exited}}"}
+            {"UNIT_RESULT":"{{result}}","MESSAGE_ID":"{{UnitCrashes.Failed}}"}
+            {"MESSAGE_ID":"{{UnitCrashes.Restarted}}"}
+            """;
+        var crashes = new UnitCrashes((_, _) => Task.FromResult(journal));
+        crashes.Follow(Web, ["old"]);
+        crashes.Follow(Web, ["new"], restartCodes: ["16", "75", "PIPE"]);
+
+        Assert.Equal(isCrash, await crashes.HasCrashedAsync(Web, TestContext.Current.CancellationToken));
+    }
+
     [Theory]
     [InlineData(UnitCrashes.Failed, true)]
     [InlineData("", false)]
