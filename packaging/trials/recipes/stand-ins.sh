@@ -23,6 +23,7 @@ while IFS='=' read -r key value; do case \$key in action) action=\$value ;; ip) 
 case \$action in
 off) curl -fsS -m 20 "http://$net.2:8080/\$board" ;;
 status) ping -c 1 -W 1 "$net.\${board##*.}" >/dev/null || exit 2 ;;
+*) echo "unknown action \$action" >&2; exit 1 ;;
 esac
 AGENT
 }

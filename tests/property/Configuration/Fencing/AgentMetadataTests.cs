@@ -68,13 +68,37 @@ public sealed class AgentMetadataTests
 
     /// <summary>The first release asked no agent for metadata, so a site's own programs without metadata must still
     /// work.</summary>
-    [Fact]
-    public void Read_ProgramWithoutMetadata_SwitchesOffAsBefore()
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(0, "cat: /etc/plug.conf: No such file or directory")]
+    [InlineData(1, "")]
+    [InlineData(1, "unknown action metadata")]
+    [InlineData(2, "/etc/drcm/plug: 3: ip: parameter not set")]
+    [InlineData(255, "usage: plug")]
+    [InlineData(1, "Traceback (most recent call last):\n  File \"plug\", line 3\nKeyError: 'nodename'\n")]
+    public void Read_ProgramWithoutMetadata_SwitchesOffAsBefore(int exitCode, string output)
     {
-        var read = AgentMetadata.Read("/etc/drcm/plug", 0, "");
+        var read = AgentMetadata.Read("/etc/drcm/plug", exitCode, output);
 
         Assert.Equal((null, FenceReach.Power, true), (read.Problem, read.Facts!.Reach, read.Facts.Knows("reboot")));
     }
+
+    [Theory]
+    [InlineData(127, "/usr/bin/env: 'python': No such file or directory")]
+    [InlineData(127, "plug: 2: jq: not found")]
+    [InlineData(126, "")]
+    [InlineData(139, "")]
+    [InlineData(2, "plug: 4: Syntax error: end of file unexpected")]
+    [InlineData(2, "plug: 2: .: cannot open /usr/lib/plug.sh: No such file")]
+    [InlineData(2, "Can't locate Net/Telnet.pm in @INC\nBEGIN failed--compilation aborted at plug line 2.")]
+    [InlineData(1, "  File \"plug\", line 2\nSyntaxError: invalid syntax")]
+    [InlineData(1, "Traceback (most recent call last):\nAttributeError: module 'lib' has no attribute 'X509'")]
+    public void Read_ProgramThatCannotRun_IsReported(int exitCode, string output) =>
+        Assert.StartsWith(
+            $"cannot run (exit {exitCode}",
+            AgentMetadata.Read("/etc/drcm/plug", exitCode, output).Problem,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Read_AgentThatLacksAModule_IsNamedWithItsLastWords_AndKnownByItsName()
@@ -82,7 +106,7 @@ public sealed class AgentMetadataTests
         const string traceback = "Traceback (most recent call last):\nModuleNotFoundError: No module named 'pexpect'\n";
 
         Assert.Equal(
-            "prints no metadata (exit 1: ModuleNotFoundError: No module named 'pexpect')",
+            "cannot run (exit 1: ModuleNotFoundError: No module named 'pexpect')",
             AgentMetadata.Read("fence_apc", 1, traceback).Problem
         );
         Assert.Equal(FenceReach.Storage, AgentMetadata.Read("fence_scsi", 1, traceback).Facts!.Reach);

@@ -30,6 +30,18 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
     /// <summary>ClusterLabs' largest agent prints 19 KB.</summary>
     private const int CharsMax = 1024 * 1024;
 
+    /// <summary>What Python, Perl and the shells print if they cannot load or continue a program.</summary>
+    private static readonly ImmutableArray<string> InterpreterErrors =
+    [
+        "Traceback (most recent call last)",
+        "SyntaxError",
+        "IndentationError",
+        "TabError",
+        "syntax error",
+        "compilation aborted",
+        "No such file",
+    ];
+
     private static readonly XmlReaderSettings Settings = new()
     {
         DtdProcessing = DtdProcessing.Prohibit,
@@ -51,15 +63,15 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
         var begin = output.IndexOf($"<{Root}", StringComparison.Ordinal);
         if (begin < 0)
         {
-            // A program of the site that follows the convention, but has no metadata.
-            if (exitCode == 0)
+            // A program of the site that follows the convention may ignore or refuse an action that it does not know.
+            if (!CannotRun(exitCode.Value, output))
                 return new(AgentFacts.Undeclared(agent), null, "");
             var last = output
                 .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
                 .LastOrDefault();
             return new(
                 AgentFacts.Undeclared(agent),
-                $"prints no metadata (exit {exitCode}{(last is null ? "" : $": {last}")})",
+                $"cannot run (exit {exitCode}{(last is null ? "" : $": {last}")})",
                 remedy
             );
         }
@@ -79,6 +91,17 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
             return new(null, $"prints damaged metadata: {e.Message}", remedy);
         }
     }
+
+    /// <summary>Exit codes 126 to 192 mean that a command is missing, or that a signal has ended the agent.
+    /// Interpreters exit with 1 or 2, as a refusal does, so only their messages show a broken agent. Python's
+    /// <c>KeyError</c> is no fault, because the question has none of the agent's options.</summary>
+    private static bool CannotRun(int exitCode, string output) =>
+        exitCode is >= 126 and <= 192
+        || (
+            exitCode != 0
+            && InterpreterErrors.Any(error => output.Contains(error, StringComparison.OrdinalIgnoreCase))
+            && !output.Contains("\nKeyError: ", StringComparison.Ordinal)
+        );
 
     private static string RemedyOf(string agent) => $"run {agent} -o metadata by hand, and install what it needs";
 
