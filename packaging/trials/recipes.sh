@@ -8,6 +8,7 @@
 #   fence-virt fence-virtd python3-azure python3-novaclient patroni python3-etcd etcd-server pacemaker
 #   pacemaker-cli-utils heartbeat repmgr postgresql-15-auto-failover netplan.io network-manager icinga2
 #   nagios-nrpe-server nagios-nrpe-plugin zabbix-server-pgsql zabbix-frontend-php php-pgsql
+# The recipe downgrade runs only if DRCM_FORMER_PACKAGE names the package of the previous release.
 # Their program also knows "disk PATH", which gives hosts 1 and 2 the same empty disk under that name.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and recipes are called by name.
 set -euo pipefail
@@ -110,48 +111,6 @@ hanging_service() {
     until_served_by n1
     "$hosts" stop 1
     until_served_by n2
-}
-
-shared_disk() {
-    local disk=/dev/disk/by-id/scsi-360014 version
-    version=$(on 1 ls /usr/lib/postgresql)
-    sql() { "$hosts" client psql "host=$net.51 user=shop password=shop dbname=postgres connect_timeout=2" -Atc "$1"; }
-    "$hosts" disk $disk
-    on 1 mkfs.ext4 -q $disk
-    own_fence_agent
-    on 1 systemctl start "postgresql@$version-main"
-    on 1 su - postgres -c "psql -qc \"create role shop login superuser password 'shop'; create table t (i int)\""
-    for k in 1 2; do
-        edit $k "/etc/postgresql/$version/main/pg_hba.conf" "\$a host all shop $net.0/24 scram-sha-256"
-        edit $k "/etc/postgresql/$version/main/postgresql.conf" "\$a listen_addresses = '*'" '$a recovery_init_sync_method = syncfs'
-        typed $k 'systemctl disable --now postgresql'
-    done
-    typed 1 "mount $disk /mnt && cp -a /var/lib/postgresql/. /mnt && umount /mnt"
-    begin 1 2 3 <<<"$(shown docs/databases.md "Shared disk" | sed "s/@17-/@$version-/")"
-    sql 'insert into t values (42)' || fail "the database takes no row"
-    "$hosts" cut 1
-    until_on service:db n2
-    until_true $patience "the row is on n2" prints '^42$' sql 'select i from t'
-    typed 3 'drcm events tail --type node.fenced' 'n1'
-    ! on 1 true 2>/dev/null || fail "n1 is still on"
-}
-
-scheduled_copies() {
-    ssh_keys /root/.ssh/id_rsa
-    for k in 1 2; do on $k sh -ec 'systemctl start mariadb; mkdir -p /srv/dump'; done
-    on 1 mariadb -e 'create database shop; create table shop.t (i int); insert into shop.t values (42)'
-    # Nobody waits five minutes for a trial.
-    shown docs/databases.md "Scheduled copies" 2 | sed 's|^\*/5|*|' | put /etc/drcm/crontabs/dump 1 2 3
-    begin 1 2 3 <<<"[CM_SERVER]
-$(shown docs/databases.md "Scheduled copies")
-$(nodes)"
-    until_true 130 "cron writes a dump" on 1 test -s /srv/dump/all.sql
-    typed 1 'drcm sync run dump --dry-run'
-    typed 1 'drcm sync run dump'
-    typed 1 'drcm sync status' 'n2'
-    "$hosts" crash 1
-    until_on cron:dump n2
-    typed 2 'mariadb </srv/dump/all.sql && mariadb -Ne "select i from shop.t"' '^42$'
 }
 
 two_nodes() {
@@ -273,9 +232,32 @@ recovery() {
     until_healthy
 }
 
-all=(checks own_script hanging_service shared_disk scheduled_copies two_nodes shared_witness recovery
+downgrade() {
+    local k
+    [[ -n ${DRCM_FORMER_PACKAGE-} ]] || { say "downgrade is left out: DRCM_FORMER_PACKAGE is not set"; return; }
+    former() { typed "$1" 'apt-get install -y --allow-downgrades ./former.deb' 'may not start'; }
+    newer() { typed "$1" 'apt-get install ./drcm_*_amd64.deb >/dev/null'; }
+    for k in 1 2 3; do
+        "$hosts" push $k "$DRCM_FORMER_PACKAGE" /root/former.deb
+        former $k
+    done
+    first_file
+    on 1 cp /run/nginx.pid /root
+    for k in 1 2; do newer $k && until_healthy; done
+    for k in 1 2; do former $k && until_healthy; done
+    for k in 1 2 3; do newer $k && until_healthy; done
+
+    job "After the point of no return"
+    former 2
+    until_true $patience "the former release refuses" prints 'has features of level' on 2 journalctl -u drcm
+    newer 2
+    until_healthy
+    typed 1 'cmp /run/nginx.pid nginx.pid'
+}
+
+all=(checks own_script hanging_service shared_disk scheduled_copies two_nodes shared_witness recovery downgrade
     from_{keepalived,pacemaker,heartbeat,patroni,repmgr,pg_auto_failover}
-    every_node relations arrival_script add_and_remove cluster_group crontab replicated_directory ocf_group
+    every_node relations arrival_script add_and_remove cluster_group crontab replicated_directory sync_scripts ocf_group
     service_link link_local second_network firewall:{nftables,iptables,firewalld}
     network_manager:{systemd-networkd,netplan} nmcli_script
     aws_address aws_route google azure openstack hetzner bgp

@@ -41,6 +41,11 @@ readers() {
         until_true "$patience" "the readers are on a replica" reaches t.1 "$net.53" 'i from t'
         until_healthy
     done
+
+    job "A power cut"
+    shop "$net.14" 'insert into t values (2)' 5000 || fail "the database takes no row"
+    "$hosts" crash 2
+    until_true "$patience" "HAProxy finds both rows" reaches f.3 "$net.14" 'sum(i) from t' 5000
 }
 
 database_by_hand() {
@@ -79,6 +84,11 @@ database_by_hand() {
     until_rows "$net.52" '1 2 3'
     until_rows "$net.12" '1 2 3'
     until_healthy
+
+    job "A power cut"
+    shop "$net.52" 'insert into t values (4)' || fail "the database takes no row"
+    "$hosts" crash 1
+    until_rows "$net.52" '1 2 3 4'
 }
 
 accept_loss() {

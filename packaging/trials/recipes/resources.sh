@@ -121,12 +121,36 @@ replicated_directory() {
     typed 2 'ls /srv/www' '^first$'
     typed 1 'drcm sync run www'
     typed 2 'ls /srv/www' '^second$'
+    outlive_power_cut /srv/www true
+}
+
+# outlive_power_cut DIRECTORY PUSH: both nodes have the file "second". n1 loses power with a file that it has not
+# pushed, and n2 gets another one. No file may be lost. PUSH is what cron runs on n2.
+outlive_power_cut() {
+    on 1 touch "$1/unsent"
     "$hosts" crash 1
     until_served_by n2
-    on 2 touch /srv/www/third
+    typed 2 "ls $1" '^second$'
+    on 2 touch "$1/third"
+    on 2 "$2" >&2 || true
     "$hosts" start 1 >&2
     until_served_by n1
-    typed 1 'ls /srv/www' third
+    typed 1 "ls $1 | xargs" '^second third$'
+    typed 1 "find $1.drcm-aside-* -type f" unsent
+}
+
+# "Two-way replication" of docs/migrating.md.
+sync_scripts() {
+    local k push=/etc/drcm/file_system_sync/sync_www.sh
+    ssh_keys /root/.ssh/id_rsa
+    for k in 1 2; do on $k mkdir /srv/www; done
+    put /etc/drcm/my_cluster_conf/www_sync_list.sh 1 2 <<<'RsyncMirror /srv/www'
+    printf 'export %s\n' BACKUP_USER=root "PRIMARY_FILESYSTEMS_IP=$net.11" "BACKUP_FILESYSTEMS_IP=$net.12" |
+        put /etc/drcm/my_cluster_conf/my_cluster_info.sh 1 2
+    on 1 touch /srv/www/second
+    first_file
+    for k in 1 2; do typed $k $push; done
+    outlive_power_cut /srv/www $push
 }
 
 # The file system is ext4, which needs no further package.
@@ -142,10 +166,19 @@ ocf_group() {
         nodes | with_fence_lines)"
     typed 1 'drcm agents list | grep pgsql'
     typed 1 'drcm agents show ocf:heartbeat:pgsql | grep pgdata'
-    typed 1 'su - postgres -c "psql -c \"create table t as select 42\""'
+    typed 1 'su - postgres -c "psql -c \"create table t as select 42 as i\""'
     "$hosts" cut 1
     until_on service:db n2
     is_off 1 2>/dev/null || fail "n1 is still on"
     typed 2 'su - postgres -c "psql -Atc \"table t\""' '^42$'
     typed 3 "ping -c 1 $net.50"
+
+    job "A power cut"
+    "$hosts" heal 1
+    "$hosts" start 1 >&2
+    until_on service:db n1
+    typed 1 'su - postgres -c "psql -c \"update t set i = 43\""'
+    "$hosts" crash 1
+    until_on service:db n2
+    typed 2 'su - postgres -c "psql -Atc \"table t\""' '^43$'
 }
