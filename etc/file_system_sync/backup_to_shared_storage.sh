@@ -11,8 +11,8 @@ unset SERVICENAME
 # shellcheck source-path=SCRIPTDIR source=sync_file_system_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_file_system_include.sh" || exit 1
 
-RsyncMirror() { back_up_directory "$1" "${RYSNCargs:---delete}"; }
-RsyncCopy() { back_up_directory "$1" "${RYSNCcopyargs:-}"; }
+RsyncMirror() { back_up_directory "$1" "${RYSNCargs[*]:---delete}"; }
+RsyncCopy() { back_up_directory "$1" "${RYSNCcopyargs[*]:-}"; }
 
 # Prints a line that changes with each move, and when the directory $1 or a file system in it is another one.
 identity_of() {

@@ -9,11 +9,12 @@ RSYNC_PARTIAL=23
 # Ends a circle of filter files.
 MERGE_DEPTH_MAX=5
 
-# Sets the array words to the site's options $1. Quotes around a value count as in a shell, or rsync would take them
-# for a part of a pattern, and overwrite what it should exclude. 1 with the reason: a quote is not closed.
+# Sets the array words to the site's options $1. Quotes around a value and --option={a,b} count as in a shell, or rsync
+# would take them for a part of a pattern, and overwrite what it should exclude.
+# 1 with the reason: a quote is not closed.
 split_options() {
-    local lines
-    if [[ ! " $1" =~ [[:space:]=][\'\"] ]]; then
+    local lines word values expanded=() list='^(--[a-z-]+=)[{](.*,.*)[}]$'
+    if [[ ! " $1" =~ [[:space:]={,][\'\"] ]]; then
         read -rd '' -a words <<<"$1" || :
     elif lines=$(xargs printf '%s\n' <<<"$1" 2>/dev/null); then
         mapfile -t words <<<"$lines"
@@ -21,6 +22,15 @@ split_options() {
         sync_error "a quote in RYSNCargs or RYSNCcopyargs is not closed; close it, or write ? for a quote in a name"
         return 1
     fi
+    for word in "${words[@]}"; do
+        if [[ $word =~ $list ]]; then
+            IFS=, read -ra values <<<"${BASH_REMATCH[2]}"
+            expanded+=("${values[@]/#/${BASH_REMATCH[1]}}")
+        else
+            expanded+=("$word")
+        fi
+    done
+    words=("${expanded[@]}")
 }
 
 # Sets the array rsync_options from the site's options $1. 1 with the reason: one of them cannot be obeyed.

@@ -48,10 +48,15 @@ log_errors() {
     done
 }
 
-# The log file $1.log in LOGdir, or /dev/null if this user cannot write it.
+# The log file $1.log in LOGdir, or /dev/null if this user cannot write it. It may name private files.
 log_file() {
     local file=${LOGdir:-/var/log/drcm}/$1.log
-    if [ ! -L "$file" ] && { : >>"$file"; } 2>/dev/null; then echo "$file"; else echo /dev/null; fi
+    if [ ! -L "$file" ] && (umask 027 && : >>"$file") 2>/dev/null; then
+        chmod o= -- "$file" 2>/dev/null
+        echo "$file"
+    else
+        echo /dev/null
+    fi
 }
 
 # Runs a function; what it prints also replaces the content of the file $1. Returns its exit code.
@@ -167,8 +172,8 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
     esac
 }
 
-RsyncMirror() { push_directory "$1" "${RYSNCargs:---delete}"; }
-RsyncCopy() { push_directory "$1" "${RYSNCcopyargs:-}"; }
+RsyncMirror() { push_directory "$1" "${RYSNCargs[*]:---delete}"; }
+RsyncCopy() { push_directory "$1" "${RYSNCcopyargs[*]:-}"; }
 
 # What the cluster says about the list $1, as variables; then more options of drcm sync begin.
 ask_cluster() {

@@ -56,8 +56,7 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
         }
         _rows.Add(row);
         ReportMisrouted(row, options.PositionOf("via"));
-        foreach (var (what, remedy) in ExcludePatterns.Doubts(row.Exclude, row.Directory))
-            bag.Warn(options.PositionOf("exclude"), what, remedy);
+        ReportExclude(row, values, options.PositionOf("exclude"));
         if (row.Exclude.Length == 0 && DatabaseIn(row.Directory) is { } database)
         {
             bag.Warn(
@@ -79,6 +78,29 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             var remedy = $"write an address that only {node.Id} has; until then, it receives no push of {row.Name}";
             bag.Add(Diagnostic.Error(at, why, remedy) with { MayBeInForce = true });
         }
+    }
+
+    /// <summary>A push would overwrite what such a row was meant to exclude. The row stays, as with a wrong
+    /// <c>via</c>.</summary>
+    private void ReportExclude(ReplicationDefinition row, ImmutableArray<CmToken> values, SourcePosition at)
+    {
+        var keys = values.Select(value => new CmLine(value.Text, value.At).KeyAndText()?.Key.Text ?? "");
+        var why =
+            keys.Count(key => KeyTable.Replication.Find(key)?.Name == "exclude") > 1
+                ? "only the last exclude of a row counts"
+            : ExcludePatterns.ForeignWord(row.Exclude) is { } word
+                ? $"{Diagnostic.Shown(word)} in exclude is no pattern of rsync, and no shell reads it"
+            : null;
+        if (why is not null)
+        {
+            const string advice =
+                "write all patterns with blanks between them, as in exclude=/cache/ *.tmp; "
+                + "in a name, ? stands for any character";
+            bag.Add(Diagnostic.Error(at, why, advice) with { MayBeInForce = true });
+            return;
+        }
+        foreach (var (what, remedy) in ExcludePatterns.Doubts(row.Exclude, row.Directory))
+            bag.Warn(at, what, remedy);
     }
 
     /// <summary>Judges by cm.cfg alone, so it assumes Debian's default place, and follows no link.</summary>

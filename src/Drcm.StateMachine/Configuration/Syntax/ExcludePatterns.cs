@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Drcm.StateMachine.Configuration.Syntax;
 
 /// <summary>The patterns of rsync in the value of <c>exclude</c>. No shell reads that value, but people quote as for
-/// one. If the text can be read in several ways, all readings count, because a push overwrites what is not excluded.
-/// </summary>
+/// one. If quotes can be read in several ways, all readings count, because a push overwrites what is not excluded. Any
+/// other syntax of a shell or of a list is refused.</summary>
 /// <remarks>The value is stored as it was typed, so that all releases agree on the stored text.</remarks>
 internal static partial class ExcludePatterns
 {
@@ -20,6 +20,10 @@ internal static partial class ExcludePatterns
             .Where(pattern => pattern.Length > 0)
             .Distinct(StringComparer.Ordinal);
 
+    /// <summary>The first word that has the syntax of something else than a pattern; null: there is none.</summary>
+    public static string? ForeignWord(string value) =>
+        value.Split(Blanks).Concat(WordsOf(value)).FirstOrDefault(word => Foreign().IsMatch(word));
+
     /// <summary>The patterns that probably exclude more or less than their author expects.</summary>
     /// <param name="directory">The replicated directory, without a slash at its end.</param>
     public static IEnumerable<(string What, string Remedy)> Doubts(string value, string directory)
@@ -28,8 +32,10 @@ internal static partial class ExcludePatterns
         {
             if (word.IndexOfAny(Separators) >= 0)
             {
+                var parts = string.Concat(PartsOf(word).Select(part => $", {Diagnostic.Shown(part)}"));
                 yield return (
-                    $"{Diagnostic.Shown(word)} in exclude may be one pattern or several, so both readings are excluded",
+                    $"{Diagnostic.Shown(word)} in exclude may be one pattern or several, so all of these are excluded: "
+                        + $"{Diagnostic.Shown(word)}{parts}",
                     "separate patterns by blanks outside of quotes, and write ? for a blank or a comma in a name"
                 );
             }
@@ -60,14 +66,19 @@ internal static partial class ExcludePatterns
     private static IEnumerable<string> WordsOf(string value) =>
         Word().Matches(value).Select(word => Quoting().Replace(word.Value, "${text}"));
 
-    /// <summary>The word read as a list. Nobody lists <c>*</c>, as in <c>'Copy of *'</c>: it would exclude everything.
-    /// </summary>
+    /// <summary>The word read as a list. Nobody lists mere wildcards, as in <c>'Copy of *.*'</c>: they would exclude
+    /// nearly everything.</summary>
     private static IEnumerable<string> PartsOf(string word) =>
         word.Split(Separators)
             .Concat(WordsOf(word))
             .Select(part => part.Trim(Quotes))
-            .Where(part => part.TrimStart('/').Any(c => c != '*'))
+            .Where(part => part == word || part.AsSpan().ContainsAnyExcept("*?./"))
             .Distinct(StringComparer.Ordinal);
+
+    /// <summary>An option, a list in braces or brackets, a separator of other tools, a home directory, or a variable.
+    /// </summary>
+    [GeneratedRegex("""^--|^exclude=|[{}]|^\[['"]|[;|]|^~/|^\$\w+/.""", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Foreign();
 
     [GeneratedRegex("""('[^']*'|"[^"]*"|\\.|[^ \t])+""", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Word();

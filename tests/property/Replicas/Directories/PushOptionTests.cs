@@ -23,6 +23,7 @@ public sealed class PushOptionTests
     [InlineData("exclude='a b", "a|b")]
     [InlineData("exclude=\u2018a\u2019\tb ''", "a|b")]
     [InlineData("exclude='Copy of *' '/* (old)'", "Copy of *|/* (old)")]
+    [InlineData("exclude='Copy of *.*' '?? ./'", "Copy of *.*")]
     [InlineData("\"exclude=a,b\"", "a|b|a,b")]
     public void Of_StoredExclude_HasEveryReadingAndKeepsItsText(string option, string meant)
     {
@@ -32,7 +33,7 @@ public sealed class PushOptionTests
 
         Assert.Contains($", {option}\n", stored, StringComparison.Ordinal);
         Assert.All(meant.Split('|'), pattern => Assert.Contains(Filter + pattern, words));
-        Assert.Empty(words.Intersect([Filter, $"{Filter}*", $"{Filter}/*"]));
+        Assert.Empty(words.Intersect([Filter, $"{Filter}*", $"{Filter}/*", $"{Filter}*.*", $"{Filter}??"]));
     }
 
     [Theory]
@@ -41,7 +42,11 @@ public sealed class PushOptionTests
     [InlineData("./cache", "\"./cache\" in exclude matches nothing", "leave out")]
     [InlineData("/a/../b", "\"/a/../b\" in exclude matches nothing", "leave out")]
     [InlineData("/a//b", "\"/a//b\" in exclude matches nothing", "leave out")]
-    [InlineData("\"a b\"", "\"a b\" in exclude may be one pattern or several", "separate patterns")]
+    [InlineData(
+        "\"a b\"",
+        "\"a b\" in exclude may be one pattern or several, so all of these are excluded: \"a b\", \"a\", \"b\"",
+        "separate patterns"
+    )]
     public void Read_DoubtfulPattern_Warns(string exclude, string what, string remedy)
     {
         var finding = Sample.Single(Text($"exclude={exclude}"));
@@ -53,9 +58,29 @@ public sealed class PushOptionTests
 
     [Theory]
     [InlineData("exclude='a' \"/b/\" .* ..x /srv/www2/ old?files")]
+    [InlineData("exclude=*~ ~$* $RECYCLE.BIN/ date=* [ab].log -x")]
     [InlineData("via=a:10.9.0.1 b:10.0.0.2")]
     public void Read_ClearOption_HasNoFinding(string option) =>
         Assert.Empty(CmConfigReader.Read(Text(option)).Diagnostics);
+
+    [Theory]
+    [InlineData("exclude=a.php exclude=cache")]
+    [InlineData("exclude=a.php, exclude=cache")]
+    [InlineData("exclude=--exclude=a.php --exclude cache")]
+    [InlineData("exclude=a.php;cache")]
+    [InlineData("exclude='a.php|cache'")]
+    [InlineData("exclude=~/a.php")]
+    [InlineData("exclude=\"$DIR/cache\"")]
+    [InlineData("exclude=${DIR}/cache")]
+    [InlineData("\"exclude={'a.php','cache'}\"")]
+    [InlineData("\"exclude=['a.php', 'cache']\"")]
+    public void Read_ExcludeInAnotherSyntax_IsAnErrorThatKeepsTheRow(string option)
+    {
+        var read = CmConfigReader.Read(Text(option));
+
+        Assert.True(Assert.Single(read.Diagnostics, d => d.Severity == Severity.Error).MayBeInForce);
+        _ = Assert.Single(StoredText.Read(CanonicalText.Render(read.Definition!)).Replications);
+    }
 
     [Theory]
     [InlineData("a:10.9.0.2 b:10.9.0.2", 2, "10.9.0.2, and a too")]

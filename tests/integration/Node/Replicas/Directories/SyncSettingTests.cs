@@ -36,6 +36,7 @@ public sealed class SyncSettingTests
 
         await OnAsync(one, "sync_other.sh; grep -q 'b replicated' ./*-other-filesystem-sync.log");
 
+        Assert.Equal("640\n", await OnAsync(one, "stat -c %a ./*-other-filesystem-sync.log"));
         Assert.Equal("a/image a/local.conf a/salaries b/extra\n", await OnAsync(two, "echo a/* b/*"));
         Assert.Equal("1502 0\n", await OnAsync(two, "echo $(stat -c %u a/salaries) $(stat -c %b a/image)"));
         const string attributes = "getfacl -c a/salaries; getfattr -d a/salaries";
@@ -76,6 +77,8 @@ public sealed class SyncSettingTests
             """
             touch a/index; cat >$conf/www_sync_list.sh <<'END'
             RYSNCargs="--delete --exclude='*.conf' --exclude \"my notes\""; RsyncMirror /var/files/a
+            RYSNCargs="--delete --exclude={'*.conf','my notes'}"; RsyncMirror /var/files/a
+            RYSNCargs=(--delete '--exclude=*.conf' '--exclude=my?notes'); RsyncMirror /var/files/a; unset RYSNCargs
             RYSNCargs="--delete --exclude='*.conf"; RsyncMirror /var/files/a
             END
             sync_www.sh || :
