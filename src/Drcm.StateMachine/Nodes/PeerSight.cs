@@ -14,6 +14,9 @@ public sealed record PeerSight(NodeId Node)
     /// <summary>Digests of its scripts and templates, by path.</summary>
     public IReadOnlyDictionary<string, string> Files { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    /// <summary>It runs another release, whose package may have other scripts.</summary>
+    public bool IsOfOtherRelease { get; init; }
+
     public PeerSight With(HostFaultKind kind, string why) =>
         this with
         {
@@ -46,7 +49,9 @@ public sealed record PeerSight(NodeId Node)
     {
         foreach (var (path, digest) in own)
         {
-            var texts = peers.Where(p => p.Files.ContainsKey(path)).ToLookup(p => p.Files[path], p => p.Node);
+            var texts = peers
+                .Where(p => !p.IsOfOtherRelease && p.Files.ContainsKey(path))
+                .ToLookup(p => p.Files[path], p => p.Node);
             var most = texts.Where(same => same.Key != digest).MaxBy(same => same.Count());
             if (most is null || most.Count() <= texts[digest].Count())
                 continue;

@@ -64,6 +64,20 @@ public sealed class ReadinessTests
         Assert.Equal(reported, string.Join("; ", found.Select(f => f.Why)));
     }
 
+    /// <summary>The advice would be to copy the script of one release to the other.</summary>
+    [Fact]
+    public void OfFiles_NodeOfAnotherReleaseHasAnotherText_IsNoFinding()
+    {
+        const string script = "/etc/drcm/resources/crontab.sh";
+        var older = new PeerSight(new NodeId("n2"))
+        {
+            Files = new Dictionary<string, string> { [script] = "old" },
+            IsOfOtherRelease = true,
+        };
+
+        Assert.Empty(PeerSight.OfFiles(new NodeId("n1"), new Dictionary<string, string> { [script] = "new" }, [older]));
+    }
+
     [Fact]
     public async Task LookAsync_FaultSeenOnce_IsNotReported()
     {

@@ -51,6 +51,7 @@ internal sealed class PeerReadiness(NodeId self, PeerVisits visits, Func<Task<No
         // A node that has died or restarted meanwhile has no closed port.
         var peers = visited
             .Where(p => IsAlive(after, p.Node) && RunOf(after, p.Node) == RunOf(before, p.Node))
+            .Select(p => p with { IsOfOtherRelease = IsOfOtherRelease(after, p.Node) })
             .ToArray();
         return
         [
@@ -66,6 +67,9 @@ internal sealed class PeerReadiness(NodeId self, PeerVisits visits, Func<Task<No
     private static bool IsAlive(NodeSnapshot seen, NodeId node) =>
         seen.Heard.GetValueOrDefault(node)?.Ago < seen.State.Definition!.Timing.DeadAfter
         || (seen.LeaseRemaining > TimeSpan.Zero && seen.State.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up);
+
+    private static bool IsOfOtherRelease(NodeSnapshot seen, NodeId node) =>
+        seen.Heard.TryGetValue(node, out var heard) && heard.Report.Release != ProductVersion.Short;
 
     private static Incarnation? RunOf(NodeSnapshot seen, NodeId node) =>
         seen.State.Nodes.GetValueOrDefault(node)?.Incarnation;
