@@ -15,6 +15,7 @@ public sealed class CronRulesTests
         "there is no user tar on this host; the word after the times names one"
     )]
     [InlineData("10 4 * * * ghost true", "there is no user ghost on this host; the word after the times names one")]
+    [InlineData("10 4 * * * DB_PW=secret psql", "the line has no user")]
     [InlineData("0 10 4 * * * root true", "the line has six times, and cron knows no seconds")]
     [InlineData("@Daily root true", "@Daily is not a time that cron knows")]
     [InlineData("-10 4 * * * root true", "its minute cannot be read")]

@@ -72,6 +72,12 @@ public sealed record Crontab(ImmutableArray<CronJob> Jobs, ImmutableArray<Cronta
                 Faults.Add(new CrontabFault(number, $"the line has no {missing}", Remedy()));
                 return;
             }
+            // Such a word sets a variable, perhaps to a password, so no message may quote it.
+            if (form == CrontabForm.System && user.Contains('=', StringComparison.Ordinal))
+            {
+                Faults.Add(new CrontabFault(number, "the line has no user", Remedy()));
+                return;
+            }
             if (form == CrontabForm.System && !rules.HasUser(user))
             {
                 Faults.Add(
