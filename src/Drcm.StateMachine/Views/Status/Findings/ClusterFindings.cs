@@ -237,7 +237,7 @@ internal static class ClusterFindings
                 + (doubts.IsEmpty ? "" : $": {Names(doubts)}")
                 + OwnServers.Of(status),
             doubts.IsEmpty
-                ? "wait for the election. If this lasts, check that TCP passes between the nodes"
+                ? "wait for the election. If this lasts, check that TCP passes between the nodes, and that their disks work"
                 : "check these nodes, and the network to them"
         );
     }

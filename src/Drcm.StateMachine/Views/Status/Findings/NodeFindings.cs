@@ -154,7 +154,7 @@ internal static class NodeFindings
             var remedy =
                 alike.Key.Trouble is { } trouble ? $"drcmd runs there, but {trouble}; {DiskRemedy(alike.First())}"
                 : alike.Key.Refusal is { } refusal ? $"its connections were refused: {refusal}"
-                : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
+                : alike.Key.Runs ? "drcmd runs there, so check its disk and its network if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
             yield return Several("node-down", down, $"down{WholeSites(status, down)}", remedy) with
             {
