@@ -41,7 +41,7 @@ public sealed class ConfinementTests
             .ToArray();
 
         // For the witness, a row that ends with "set" explains nothing.
-        var isWitness = unit.Contains('@', StringComparison.Ordinal);
+        var isWitness = unit == "drcm-witness@.service";
         var rows = (await File.ReadAllLinesAsync(PathOf("docs/internals/confinement.md"), Test))
             .Where(row => row.StartsWith("| `", StringComparison.Ordinal))
             .Where(row => !isWitness || !row.EndsWith("| set |", StringComparison.Ordinal));
