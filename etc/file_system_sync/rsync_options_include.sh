@@ -9,12 +9,17 @@ RSYNC_PARTIAL=23
 # Ends a circle of filter files.
 MERGE_DEPTH_MAX=5
 
-# Sets the array words to the site's options $1. Quotes around a value and --option={a,b} count as in a shell, or rsync
-# would take them for a part of a pattern, and overwrite what it should exclude.
-# 1 with the reason: a quote is not closed.
+# The opening ones of word processors, in UTF-8.
+TYPOGRAPHIC_QUOTES=$'\xe2\x80\x98|\xe2\x80\x9c|\xe2\x80\x9e'
+
+# Sets the array words to the site's options $1. Quotes and braces count as in a shell, or rsync would take them for a
+# part of a pattern, and overwrite what it should exclude. 1 with the reason: a quote is not closed, or is typographic.
 split_options() {
-    local lines word values expanded=() list='^(--[a-z-]+=)[{](.*,.*)[}]$'
-    if [[ ! " $1" =~ [[:space:]={,][\'\"] ]]; then
+    local lines word expanded=()
+    if [[ " $1" =~ [[:space:]=]($TYPOGRAPHIC_QUOTES) ]]; then
+        sync_error "RYSNCargs or RYSNCcopyargs has a typographic quote; write ' in its place"
+        return 1
+    elif [[ ! " $1" =~ [[:space:]={,][\'\"] ]]; then
         read -rd '' -a words <<<"$1" || :
     elif lines=$(xargs printf '%s\n' <<<"$1" 2>/dev/null); then
         mapfile -t words <<<"$lines"
@@ -22,15 +27,20 @@ split_options() {
         sync_error "a quote in RYSNCargs or RYSNCcopyargs is not closed; close it, or write ? for a quote in a name"
         return 1
     fi
-    for word in "${words[@]}"; do
-        if [[ $word =~ $list ]]; then
-            IFS=, read -ra values <<<"${BASH_REMATCH[2]}"
-            expanded+=("${values[@]/#/${BASH_REMATCH[1]}}")
-        else
-            expanded+=("$word")
-        fi
-    done
+    for word in "${words[@]}"; do expand_braces "$word"; done
     words=("${expanded[@]}")
+}
+
+# Adds the words to the array expanded that a shell makes of $1, such as a.tmp and a.log of a.{tmp,log}.
+expand_braces() {
+    local list='^(.*)[{]([^{}]*,[^{}]*)[}](.*)$' before after values value
+    if [[ ! $1 =~ $list ]]; then
+        expanded+=("$1")
+        return
+    fi
+    before=${BASH_REMATCH[1]} after=${BASH_REMATCH[3]}
+    IFS=, read -ra values <<<"${BASH_REMATCH[2]},"
+    for value in "${values[@]}"; do expand_braces "$before$value$after"; done
 }
 
 # Sets the array rsync_options from the site's options $1. 1 with the reason: one of them cannot be obeyed.

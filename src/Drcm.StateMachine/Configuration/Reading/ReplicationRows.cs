@@ -85,22 +85,13 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
     private void ReportExclude(ReplicationDefinition row, ImmutableArray<CmToken> values, SourcePosition at)
     {
         var keys = values.Select(value => new CmLine(value.Text, value.At).KeyAndText()?.Key.Text ?? "");
-        var why =
-            keys.Count(key => KeyTable.Replication.Find(key)?.Name == "exclude") > 1
-                ? "only the last exclude of a row counts"
-            : ExcludePatterns.ForeignWord(row.Exclude) is { } word
-                ? $"{Diagnostic.Shown(word)} in exclude is no pattern of rsync, and no shell reads it"
-            : null;
-        if (why is not null)
-        {
-            const string advice =
-                "write all patterns with blanks between them, as in exclude=/cache/ *.tmp; "
-                + "in a name, ? stands for any character";
-            bag.Add(Diagnostic.Error(at, why, advice) with { MayBeInForce = true });
-            return;
-        }
-        foreach (var (what, remedy) in ExcludePatterns.Doubts(row.Exclude, row.Directory))
-            bag.Warn(at, what, remedy);
+        if (keys.Count(key => KeyTable.Replication.Find(key)?.Name == "exclude") > 1)
+            Report(Severity.Error, "only the last exclude of a row counts", "write all patterns in one");
+        foreach (var (severity, what, remedy) in ExcludePatterns.Faults(row.Exclude, row.Directory))
+            Report(severity, what, remedy);
+
+        void Report(Severity severity, string what, string remedy) =>
+            bag.Add(Diagnostic.Error(at, what, remedy) with { Severity = severity, MayBeInForce = true });
     }
 
     /// <summary>Judges by cm.cfg alone, so it assumes Debian's default place, and follows no link.</summary>

@@ -16,16 +16,17 @@ public sealed class PushOptionTests
     [InlineData("exclude='local.php' '/cache/'", "local.php|/cache/")]
     [InlineData("exclude=\"local.php /cache/\"", "local.php|/cache/|local.php /cache/")]
     [InlineData("exclude='old files' *.tmp", "old files|old|files|*.tmp")]
-    [InlineData("exclude=\"'a' 'b c'\"", "a|b c")]
+    [InlineData("exclude=\"'a' 'b'\"", "a|b")]
+    [InlineData("exclude='Copy of *.html'", "Copy of *.html")]
     [InlineData(@"exclude=old\ files \*", @"old files|\*")]
     [InlineData("exclude=/'cache'/ \"John's\"", "/cache/|John's")]
     [InlineData("exclude=John's Mary's", "John's|Mary's")]
     [InlineData("exclude='a b", "a|b")]
     [InlineData("exclude=\u2018a\u2019\tb ''", "a|b")]
     [InlineData("exclude='Copy of *' '/* (old)'", "Copy of *|/* (old)")]
-    [InlineData("exclude='Copy of *.*' '?? ./'", "Copy of *.*")]
+    [InlineData("exclude='Copy of *.*'", "Copy of *.*")]
     [InlineData("\"exclude=a,b\"", "a|b|a,b")]
-    public void Of_StoredExclude_HasEveryReadingAndKeepsItsText(string option, string meant)
+    public void Of_StoredExclude_HasThePatternsMeantAndKeepsItsText(string option, string meant)
     {
         var stored = CanonicalText.Render(CmConfigReader.Read(Text(option)).Definition!);
 
@@ -33,7 +34,7 @@ public sealed class PushOptionTests
 
         Assert.Contains($", {option}\n", stored, StringComparison.Ordinal);
         Assert.All(meant.Split('|'), pattern => Assert.Contains(Filter + pattern, words));
-        Assert.Empty(words.Intersect([Filter, $"{Filter}*", $"{Filter}/*", $"{Filter}*.*", $"{Filter}??"]));
+        Assert.Empty(words.Intersect([Filter, $"{Filter}*", $"{Filter}/*", $"{Filter}*.*", $"{Filter}*.html"]));
     }
 
     [Theory]
@@ -42,11 +43,10 @@ public sealed class PushOptionTests
     [InlineData("./cache", "\"./cache\" in exclude matches nothing", "leave out")]
     [InlineData("/a/../b", "\"/a/../b\" in exclude matches nothing", "leave out")]
     [InlineData("/a//b", "\"/a//b\" in exclude matches nothing", "leave out")]
-    [InlineData(
-        "\"a b\"",
-        "\"a b\" in exclude may be one pattern or several, so all of these are excluded: \"a b\", \"a\", \"b\"",
-        "separate patterns"
-    )]
+    [InlineData("Copy of *.*", "\"*.*\" in exclude matches nearly every file", "separate patterns")]
+    [InlineData("a.php:cache", "\"a.php:cache\" in exclude matches only names with : in them", "separate patterns")]
+    [InlineData("[a.php", "\"[a.php\" in exclude matches only names with [ in them", "separate patterns")]
+    [InlineData("^cache", "\"^cache\" in exclude matches only names with ^ in them", "separate patterns")]
     public void Read_DoubtfulPattern_Warns(string exclude, string what, string remedy)
     {
         var finding = Sample.Single(Text($"exclude={exclude}"));
@@ -58,7 +58,7 @@ public sealed class PushOptionTests
 
     [Theory]
     [InlineData("exclude='a' \"/b/\" .* ..x /srv/www2/ old?files")]
-    [InlineData("exclude=*~ ~$* $RECYCLE.BIN/ date=* [ab].log -x")]
+    [InlineData("exclude=*~ #*# @eaDir date=* [ab].log -x Entw\u00fcrfe \u2018a\u2019")]
     [InlineData("via=a:10.9.0.1 b:10.0.0.2")]
     public void Read_ClearOption_HasNoFinding(string option) =>
         Assert.Empty(CmConfigReader.Read(Text(option)).Diagnostics);
@@ -68,6 +68,9 @@ public sealed class PushOptionTests
     [InlineData("exclude=a.php, exclude=cache")]
     [InlineData("exclude=--exclude=a.php --exclude cache")]
     [InlineData("exclude=a.php;cache")]
+    [InlineData("exclude=\"a.php cache\"")]
+    [InlineData("exclude='Copy of *.html'")]
+    [InlineData("exclude=$CACHE")]
     [InlineData("exclude='a.php|cache'")]
     [InlineData("exclude=~/a.php")]
     [InlineData("exclude=\"$DIR/cache\"")]
@@ -78,7 +81,8 @@ public sealed class PushOptionTests
     {
         var read = CmConfigReader.Read(Text(option));
 
-        Assert.True(Assert.Single(read.Diagnostics, d => d.Severity == Severity.Error).MayBeInForce);
+        Assert.Contains(read.Diagnostics, d => d.Severity == Severity.Error);
+        Assert.All(read.Diagnostics.Where(d => d.Severity == Severity.Error), d => Assert.True(d.MayBeInForce));
         _ = Assert.Single(StoredText.Read(CanonicalText.Render(read.Definition!)).Replications);
     }
 

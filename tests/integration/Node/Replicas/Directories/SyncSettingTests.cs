@@ -78,6 +78,8 @@ public sealed class SyncSettingTests
             touch a/index; cat >$conf/www_sync_list.sh <<'END'
             RYSNCargs="--delete --exclude='*.conf' --exclude \"my notes\""; RsyncMirror /var/files/a
             RYSNCargs="--delete --exclude={'*.conf','my notes'}"; RsyncMirror /var/files/a
+            RYSNCargs="--delete --exclude=/{local,other}.{conf,cfg} --exclude=my?notes"; RsyncMirror /var/files/a
+            RYSNCargs="--delete --exclude=$(printf '\342\200\230')*.conf"; RsyncMirror /var/files/a
             RYSNCargs=(--delete '--exclude=*.conf' '--exclude=my?notes'); RsyncMirror /var/files/a; unset RYSNCargs
             RYSNCargs="--delete --exclude='*.conf"; RsyncMirror /var/files/a
             END
