@@ -92,7 +92,7 @@ internal static partial class ShellNames
     private static partial Regex CodePattern();
 
     [GeneratedRegex(
-        @"\$\{(?<name>[A-Z]\w+):?[-=+]|^export (?<name>[A-Z]\w+)=",
+        @"\$\{(?<name>[A-Z]\w+)(?:\[\*\])?:?[-=+]|^export (?<name>[A-Z]\w+)=",
         RegexOptions.Multiline,
         matchTimeoutMilliseconds: 30_000
     )]

@@ -35,7 +35,7 @@ public sealed class PublicTextTests
             (Failed with { TimedOut = true, IsGroupEmptyAfterKill = false }).Summary,
             RsyncOutput.Explain(23, Output, "root@n2", "/srv"),
             RsyncOutput.Explain(null, Output, "root@n2", "/srv"),
-            AgentMetadata.Read("fence_x", 1, Output).Problem!,
+            AgentMetadata.Read("fence_x", 127, Output).Problem!,
         ];
 
         var shown = await ShownAsync([.. texts.Select(text => Event("service:web", text, text))]);
