@@ -47,7 +47,15 @@ internal static class ReadinessAssembly
                     : writer.IsPending(state.ConfiguredAt) ? []
                     : UnappliedEdit.Of(state, identity.ConfigFile, writer.Problem);
                 var ofPeers = await peers.CheckAsync(cancellationToken);
-                return [.. ofFile, .. ofHost, .. ofPeers, .. replicator.Failures(loop.State)];
+                state = loop.State;
+                return
+                [
+                    .. ofFile,
+                    .. ofHost,
+                    .. ofPeers,
+                    .. replicator.Failures(state),
+                    .. replicator.WrongExcludes(state),
+                ];
             },
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true
         )

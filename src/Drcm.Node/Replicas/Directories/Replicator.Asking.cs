@@ -59,6 +59,13 @@ internal sealed partial class Replicator
             .Take(1)
         select new UnfitReport($"{new HostFault(HostFaultKind.Push, row.Name)}", failed.Detail);
 
+    /// <summary>A finding for each row that this node pushes although its <c>exclude</c> has an error.</summary>
+    public IEnumerable<UnfitReport> WrongExcludes(ClusterState state) =>
+        from row in state.Level < FeatureLevel.Sixth ? [] : state.Definition?.Replications ?? []
+        let why = row.FindExcludeError()
+        where why is not null && ActiveSide.OfResource(state, row.Follows).Node == _self
+        select new UnfitReport($"{new HostFault(HostFaultKind.Exclude, row.Name)}", why);
+
     private static bool IsMisrouted(ClusterDefinition definition, ReplicationDefinition row, NodeId to) =>
         row.WhyMisrouted(definition.Nodes.First(n => n.Id == to), definition) is not null;
 

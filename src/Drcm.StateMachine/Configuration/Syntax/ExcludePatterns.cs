@@ -14,7 +14,7 @@ internal static partial class ExcludePatterns
 
     private static readonly char[] Blanks = [' ', '\t'];
     private static readonly char[] Separators = [.. Blanks, ','];
-    private static readonly char[] Quotes = ['\'', '"', '\u2018', '\u2019', '\u201C', '\u201D', '\u201E'];
+    private static readonly char[] Quotes = ['\'', '"'];
 
     /// <summary>The patterns for a push. Each word also counts as it was typed, as before feature level 6, because a
     /// quote may be part of a name.</summary>
@@ -35,11 +35,15 @@ internal static partial class ExcludePatterns
             if (Foreign().IsMatch(word))
                 yield return (Severity.Error, $"{shown} is no pattern of rsync, and no shell reads it", Advice);
             else if (word.IndexOfAny(Separators) >= 0)
-                yield return (Severity.Error, $"{shown} may be one pattern or several", Advice);
+                yield return (Severity.Error, $"{shown} may be one pattern or several", BothCorrections(word));
             else if (WhyDoubtful(word, directory) is var (why, remedy))
                 yield return (Severity.Warning, $"{shown} {why}", remedy);
         }
     }
+
+    private static string BothCorrections(string word) =>
+        $"for one name, write {Diagnostic.Shown(string.Join('?', word.Split(Separators)))}; "
+        + "for several, write them with blanks between them, and no quotes around the list";
 
     private static (string Why, string Remedy)? WhyDoubtful(string pattern, string directory)
     {
@@ -61,15 +65,21 @@ internal static partial class ExcludePatterns
 
     /// <summary>The words as a shell splits them. A backslash stays for rsync, unless it escapes a blank.</summary>
     private static IEnumerable<string> WordsOf(string value) =>
-        Word().Matches(value).Select(word => Unquoted(Quoting().Replace(word.Value, "${text}")));
+        Word().Matches(WithPlainQuotes(value)).Select(word => Quoting().Replace(word.Value, "${text}").Trim(Quotes));
 
-    /// <summary>Without typographic quotes, and those that were never closed.</summary>
-    private static string Unquoted(string word) => word.Trim(Quotes);
+    private static string WithPlainQuotes(string value) =>
+        string.Concat(
+            value.Select(c =>
+                c is '\u2018' or '\u2019' ? '\''
+                : c is '\u201C' or '\u201D' or '\u201E' ? '"'
+                : c
+            )
+        );
 
     /// <summary>A row that is in force may have a list in one pair of quotes. Its names without wildcards count too.
     /// The others do not: <c>'Copy of *.html'</c> would stop the copying of all pages.</summary>
     private static IEnumerable<string> NamesIn(string word) =>
-        word.Split(Separators).Select(Unquoted).Where(part => !part.AsSpan().ContainsAny("*?["));
+        word.Split(Separators).Select(part => part.Trim(Quotes)).Where(part => !part.AsSpan().ContainsAny("*?["));
 
     [GeneratedRegex("""('[^']*'|"[^"]*"|\\.|[^ \t])+""", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Word();

@@ -48,6 +48,9 @@ public enum HostFaultKind
 
     /// <summary>The leader does not hear a node that is up. From feature level 5 on.</summary>
     Unheard,
+
+    /// <summary>The <c>exclude</c> of a replicated directory has an error. From feature level 6 on.</summary>
+    Exclude,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
@@ -99,6 +102,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
             HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
             HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
+            HostFaultKind.Exclude => $"the pushes of {Subject} may overwrite or leave out the wrong files",
             HostFaultKind.Push => $"{node} cannot replicate {Subject}, so a failover would serve old files",
         };
 
@@ -120,6 +124,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
             HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",
             HostFaultKind.Unsteady => "drcm events tail --type node.unfit has the reasons",
+            HostFaultKind.Exclude => "drcm config check says how to correct it",
             HostFaultKind.Push => $"drcm sync status on {node} has the whole reason",
         };
 

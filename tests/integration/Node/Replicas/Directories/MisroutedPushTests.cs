@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>The owner of a row whose <c>via</c> an earlier release has accepted.</summary>
+/// <summary>The owner of a row whose <c>via</c> and <c>exclude</c> an earlier release has accepted.</summary>
 public sealed class MisroutedPushTests
 {
     private const string Configuration = """
@@ -19,7 +19,7 @@ public sealed class MisroutedPushTests
         [CM_IPADDRS]
         web, 192.0.2.9, nodes=all
         [CM_REPLICATION]
-        www, ip:web, /srv/www, mirror, via=b:192.0.2.9
+        www, ip:web, /srv/www, mirror, via=b:192.0.2.9, exclude='old files'
         [CM_NODE]
         nodename = a
         hostname = a
@@ -31,7 +31,7 @@ public sealed class MisroutedPushTests
         """;
 
     [Fact]
-    public async Task Run_FloatingAddressInVia_IsRefusedAndAFindingAfterTheUpgrade()
+    public async Task Run_WrongOptions_ViaIsRefusedAndBothAreFindingsAfterTheUpgrade()
     {
         using var directory = new TemporaryDirectory();
         var definition = CmConfigReader.Read(Configuration).Definition!;
@@ -79,5 +79,10 @@ public sealed class MisroutedPushTests
         );
         Assert.Empty(replicator.Failures(state with { Level = FeatureLevel.Fifth }));
         Assert.Single(replicator.Failures(state with { Level = FeatureLevel.Sixth }));
+        Assert.Empty(replicator.WrongExcludes(state with { Level = FeatureLevel.Fifth }));
+        Assert.Equal(
+            [new("exclude:www", "\"old files\" in exclude may be one pattern or several")],
+            replicator.WrongExcludes(state with { Level = FeatureLevel.Sixth })
+        );
     }
 }
