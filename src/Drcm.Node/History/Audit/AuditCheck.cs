@@ -58,6 +58,7 @@ internal sealed class AuditCheck(string path)
         using var rows = new AuditRows(database);
         var (begin, state, compared, isLive) = (LogIndex.None, ClusterState.Empty, 0, live is null);
         var target = live?.Version ?? applied;
+        var first = state;
         AuditTrail? trail = null;
         await foreach (var entry in entries.WithCancellation(cancellationToken))
         {
@@ -70,11 +71,13 @@ internal sealed class AuditCheck(string path)
                 state = AppliedEntry.Take(state, entry).State;
             else
             {
-                trail ??= Begin(database, state, begin);
+                trail ??= Begin(database, first, begin);
                 trail.Apply(index, new Term(entry.Term), EventCodec.Decode(entry.Payload), rows);
                 state = trail.State;
                 compared++;
             }
+            if (entry.IsSnapshot)
+                first = state;
             if (live is not null && state.Version == live.Version)
                 isLive = StateDigest.Of(state) == StateDigest.Of(live);
             if (state.Version >= target && state.Version >= applied)
@@ -91,7 +94,7 @@ internal sealed class AuditCheck(string path)
                     + "the gap is recorded when the daemon continues"
             );
         if (trail is null)
-            Begin(database, state, begin);
+            Begin(database, first, begin);
         rows.Flush();
         foreach (var (table, columns, condition) in Tables)
             Compare(database, table, columns, condition.Replace("$1", $"{begin}").Replace("$2", $"{applied}"));

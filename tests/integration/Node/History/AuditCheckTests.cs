@@ -74,6 +74,19 @@ public sealed class AuditCheckTests : IDisposable
         );
     }
 
+    /// <summary>As on a node of a pair that has just rejoined.</summary>
+    [Fact]
+    public async Task Verify_HistoryHasOnlyReachedTheSnapshot_Agrees()
+    {
+        using var lagging = new AuditFile();
+        lagging.Project([.. _log.Entries.Where(e => e.Index <= _now[0].Index)]);
+
+        var check = new AuditCheck(lagging.Path);
+        var answer = await check.RunAsync(StoredEntries.OneByOneAsync(_now, Token), _log.State, Token);
+
+        Assert.True(answer.IsSound, string.Join('\n', answer.Lines));
+    }
+
     /// <summary>Release a082b0a6 wrote "no standby" where 1fe58019 wrote "no replica".</summary>
     [Fact]
     public async Task Verify_AnotherReleaseHasWordedTheDetails_Agrees()
