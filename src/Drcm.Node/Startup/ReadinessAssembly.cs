@@ -54,7 +54,7 @@ internal static class ReadinessAssembly
                     .. ofHost,
                     .. ofPeers,
                     .. replicator.Failures(state),
-                    .. replicator.WrongExcludes(state),
+                    .. replicator.WrongExcludes(state, OwnFile.InForce(state, identity.ConfigFile)),
                 ];
             },
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true

@@ -2,6 +2,7 @@ using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Replicas.Directories;
@@ -59,12 +60,19 @@ internal sealed partial class Replicator
             .Take(1)
         select new UnfitReport($"{new HostFault(HostFaultKind.Push, row.Name)}", failed.Detail);
 
-    /// <summary>A finding for each row that this node pushes although its <c>exclude</c> has an error.</summary>
-    public IEnumerable<UnfitReport> WrongExcludes(ClusterState state) =>
-        from row in state.Level < FeatureLevel.Sixth ? [] : state.Definition?.Replications ?? []
-        let why = row.FindExcludeError()
-        where why is not null && ActiveSide.OfResource(state, row.Follows).Node == _self
-        select new UnfitReport($"{new HostFault(HostFaultKind.Exclude, row.Name)}", why);
+    /// <summary>A finding for each row that this node pushes although its <c>exclude</c> has an error, which releases
+    /// below feature level 6 have accepted. Only the text of the file shows a repeated key.</summary>
+    /// <param name="text">The cm.cfg in force.</param>
+    public IEnumerable<UnfitReport> WrongExcludes(ClusterState state, string text)
+    {
+        if (state is not { Level: >= FeatureLevel.Sixth, Definition.Replications: [_, ..] rows })
+            return [];
+        var errors = CmConfigReader.Read(text).Diagnostics.Where(found => found.Severity == Severity.Error).ToArray();
+        return from row in rows
+            where ActiveSide.OfResource(state, row.Follows).Node == _self
+            from error in errors.Where(found => found.ExcludeOf == row.Name).Take(1)
+            select new UnfitReport($"{new HostFault(HostFaultKind.Exclude, row.Name)}", error.What);
+    }
 
     private static bool IsMisrouted(ClusterDefinition definition, ReplicationDefinition row, NodeId to) =>
         row.WhyMisrouted(definition.Nodes.First(n => n.Id == to), definition) is not null;

@@ -57,8 +57,8 @@ internal sealed class ReadinessMonitor(
     }
 
     /// <summary>Reports what two looks in a row have found: a cable that is plugged in again and the restart of another
-    /// node are no findings. Remarks cause no alert, and a wrong hostname does not pass, so they are reported at
-    /// once.</summary>
+    /// node are no findings. Remarks cause no alert, and a wrong hostname or exclude does not pass, so they are
+    /// reported at once.</summary>
     /// <param name="isAsked">An operator waits for the result, so everything is reported at once.</param>
     /// <returns>Everything that this look has found.</returns>
     public async Task<ImmutableArray<UnfitReport>> CheckAsync(bool isAsked, CancellationToken cancellationToken)
@@ -73,7 +73,7 @@ internal sealed class ReadinessMonitor(
                 .. found.Where(f =>
                     isAsked
                     || IsRemark(f)
-                    || HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname }
+                    || HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname or HostFaultKind.Exclude }
                     || former.Contains(f.What)
                     || isLogged(f.What)
                 ),

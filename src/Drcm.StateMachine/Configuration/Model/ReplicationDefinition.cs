@@ -93,11 +93,6 @@ public sealed record ReplicationDefinition
         bool IsSame(string other) => Addresses.TryNormalize(other, out var normal) && normal == address;
     }
 
-    /// <summary>The first error in <see cref="Exclude"/>, which an earlier release has accepted; null: there is none.
-    /// </summary>
-    public string? FindExcludeError() =>
-        ExcludePatterns.Faults(Exclude, Directory).FirstOrDefault(fault => fault.Severity == Severity.Error).What;
-
     private string? ViaOf(NodeDefinition node) =>
         Routes.FirstOrDefault(r => r[0] == node.Id.Value) is [_, var address] ? address : null;
 

@@ -91,7 +91,14 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             Report(severity, what, remedy);
 
         void Report(Severity severity, string what, string remedy) =>
-            bag.Add(Diagnostic.Error(at, what, remedy) with { Severity = severity, MayBeInForce = true });
+            bag.Add(
+                Diagnostic.Error(at, what, remedy) with
+                {
+                    Severity = severity,
+                    MayBeInForce = true,
+                    ExcludeOf = row.Name,
+                }
+            );
     }
 
     /// <summary>Judges by cm.cfg alone, so it assumes Debian's default place, and follows no link.</summary>

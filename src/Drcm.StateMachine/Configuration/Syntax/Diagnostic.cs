@@ -35,6 +35,9 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// as the configuration in force.</summary>
     public bool MayBeInForce { get; init; }
 
+    /// <summary>The replicated directory whose <c>exclude</c> this is about; null: none.</summary>
+    public string? ExcludeOf { get; init; }
+
     /// <summary>Causes before their effects: unknown names, then errors, then warnings, each by position.</summary>
     public static IEnumerable<Diagnostic> InOrder(IEnumerable<Diagnostic> findings) =>
         findings

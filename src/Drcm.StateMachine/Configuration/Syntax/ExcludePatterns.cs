@@ -43,7 +43,7 @@ internal static partial class ExcludePatterns
 
     private static string BothCorrections(string word) =>
         $"for one name, write {Diagnostic.Shown(string.Join('?', word.Split(Separators)))}; "
-        + "for several, write them with blanks between them, and no quotes around the list";
+        + "for several, write them with blanks between them, and no quotes around the list. Write ? for an apostrophe";
 
     private static (string Why, string Remedy)? WhyDoubtful(string pattern, string directory)
     {

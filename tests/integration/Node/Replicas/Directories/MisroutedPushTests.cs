@@ -19,7 +19,7 @@ public sealed class MisroutedPushTests
         [CM_IPADDRS]
         web, 192.0.2.9, nodes=all
         [CM_REPLICATION]
-        www, ip:web, /srv/www, mirror, via=b:192.0.2.9, exclude='old files'
+        www, ip:web, /srv/www, mirror, via=b:192.0.2.9, exclude=local.php, exclude=/cache/
         [CM_NODE]
         nodename = a
         hostname = a
@@ -79,10 +79,10 @@ public sealed class MisroutedPushTests
         );
         Assert.Empty(replicator.Failures(state with { Level = FeatureLevel.Fifth }));
         Assert.Single(replicator.Failures(state with { Level = FeatureLevel.Sixth }));
-        Assert.Empty(replicator.WrongExcludes(state with { Level = FeatureLevel.Fifth }));
+        Assert.Empty(replicator.WrongExcludes(state with { Level = FeatureLevel.Fifth }, Configuration));
         Assert.Equal(
-            [new("exclude:www", "\"old files\" in exclude may be one pattern or several")],
-            replicator.WrongExcludes(state with { Level = FeatureLevel.Sixth })
+            [new("exclude:www", "only the last exclude of a row counts")],
+            replicator.WrongExcludes(state with { Level = FeatureLevel.Sixth }, Configuration)
         );
     }
 }
