@@ -24,25 +24,33 @@ internal sealed partial class LockTable : IDisposable
         _text = Encoding.ASCII.GetString(_bytes, 0, count);
     }
 
-    /// <param name="number">See <see cref="NumberOf"/>; files on one file system only.</param>
+    /// <param name="number">See <see cref="NumberOf"/>.</param>
     public bool IsLocked(string number) => _text.Contains(number, StringComparison.Ordinal);
 
-    /// <summary>A file's inode as the table writes it.</summary>
+    /// <summary>A file's device and inode as the table writes them. Each new tmpfs has the same small inodes. The
+    /// device is that of the mount, because btrfs gives its files another one.</summary>
     public static string NumberOf(string path)
     {
         var buffer = new byte[256];
-        if (Stat(AtCurrent, path, 0, InodeWanted, buffer) != 0)
+        if (Stat(AtCurrent, path, 0, InodeWanted | MountWanted, buffer) != 0)
             throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
-        return string.Create(CultureInfo.InvariantCulture, $":{BitConverter.ToUInt64(buffer, InodeAt)} 0 EOF");
+        var mount = $"{BitConverter.ToUInt64(buffer, MountAt)} ";
+        var line = File.ReadLines("/proc/self/mountinfo").First(l => l.StartsWith(mount, StringComparison.Ordinal));
+        var device = line.Split(' ')[2].Split(':').Select(n => $"{int.Parse(n, CultureInfo.InvariantCulture):x2}");
+        return $" {string.Join(':', device)}:{BitConverter.ToUInt64(buffer, InodeAt)} 0 EOF";
     }
 
     public void Dispose() => _table.Dispose();
 
     private const int AtCurrent = -100;
     private const uint InodeWanted = 0x100;
+    private const uint MountWanted = 0x1000;
 
     /// <summary>stx_ino of struct statx.</summary>
     private const int InodeAt = 32;
+
+    /// <summary>stx_mnt_id of struct statx.</summary>
+    private const int MountAt = 144;
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Stat(int directory, string path, int flags, uint mask, [Out] byte[] buffer);
