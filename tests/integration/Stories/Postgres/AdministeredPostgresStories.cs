@@ -30,6 +30,21 @@ public sealed class AdministeredPostgresStories
         chmod 755 /usr/local/sbin/systemctl
         """;
 
+    /// <summary>From now on, a start takes longer than the daemon's own end, as the recovery of a large database
+    /// does. Needs <see cref="Systemd"/>.</summary>
+    private const string SlowStarts = """
+        programs=$(dirname "$(realpath "$(command -v pg_ctl)")")
+        mkdir /usr/local/sbin/original
+        mount --bind --make-private "$programs/.." /usr/local/sbin/original
+        cat >/usr/local/sbin/slow <<.
+        #!/bin/sh
+        [ "\$1" != start ] || sleep 3
+        exec /usr/local/sbin/original/bin/pg_ctl "\$@" -p $programs/postgres
+        .
+        chmod 755 /usr/local/sbin/slow
+        mount --bind /usr/local/sbin/slow "$programs/pg_ctl"
+        """;
+
     /// <summary>Prints the state of the data, and whether a server runs.</summary>
     private const string State =
         """pg_controldata | sed -n 's/^Database cluster state: *//p'; pgrep -c -u postgres || :""";
@@ -53,9 +68,11 @@ public sealed class AdministeredPostgresStories
         var unit = $"PATH=/usr/local/sbin:$PATH {RepositoryScripts.Root}/packaging/stop-postgres";
 
         // The primary is handed over first, with a stop that leaves its data as after a crash.
-        await ShopCluster.RunAsync(shop[1], "echo stopping >/run/state");
+        await ShopCluster.RunAsync(shop[1], $"{SlowStarts}\necho stopping >/run/state");
         Assert.Equal(0, await shop[1].TerminateAsync(Test));
-        Assert.Equal("shut down in recovery\n0", await ShopCluster.RunAsync(shop[1], State));
+        // Not the number of processes: the daemon has just ended programs of that account.
+        var data = await ShopCluster.RunAsync(shop[1], $"if owner pg_ctl status >/dev/null; then exit 1; fi; {State}");
+        Assert.StartsWith("shut down in recovery\n", data, StringComparison.Ordinal);
 
         var status = await shop.UntilAsync("the group runs again", s => s.Slots.All(slot => slot.IsRunning));
         var replica = status.Databases[0].Primary == shop[2].Name ? shop[3] : shop[2];
