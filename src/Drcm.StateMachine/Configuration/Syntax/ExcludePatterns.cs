@@ -25,7 +25,7 @@ internal static partial class ExcludePatterns
             .Where(pattern => pattern.Length > 0)
             .Distinct(StringComparer.Ordinal);
 
-    /// <summary>What is wrong with each word that is no plain pattern, or that cannot mean what it says.</summary>
+    /// <summary>The errors and warnings for words that are not plain patterns, or that cannot match.</summary>
     /// <param name="directory">The replicated directory, without a slash at its end.</param>
     public static IEnumerable<(Severity Severity, string What, string Remedy)> Faults(string value, string directory)
     {

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.StateMachine.Replicas.Databases;
 
 /// <summary>Gives a node's reports about its databases their <see cref="ReplicaReport.Age"/>, and marks old ones as
-/// hung. Keep-alives repeat the last report, so a poll that waits for a disk would otherwise look healthy for ever.
+/// hung. Keep-alives repeat the last report, so a poll that waits for a disk would otherwise look healthy forever.
 /// </summary>
 /// <remarks>The sender sets the flags, so that a leader of an earlier release acts on them too.</remarks>
 public sealed class ReportAges
