@@ -33,6 +33,7 @@ internal static class ClusterCommand
         --sites: two sites and a witness, up to 30 ms apart; sites and their link fail. Not with another kind.
         --lasting: other faults: one lasts, then hosts fail together. Also tries margins, forecasts and remedies.
         Not with --upgraded or --recovered.
+        --sick-disks: the disks of the spools are slow, pause or give errors, on one host or on all. With any kind.
         --words: has no effect. The status is always checked, except with --break.
         --digests: prints for each seed a hash of all decisions, to compare two programs with diff.
         --break NAME switches a rule off (--break list prints the names). Without --seeds and --story, the variant
@@ -72,6 +73,9 @@ internal static class ClusterCommand
                     break;
                 case "--lasting":
                     options = options with { IsLasting = true };
+                    break;
+                case "--sick-disks":
+                    options = options with { HasSickDisks = true };
                     break;
                 case "--words":
                     break;

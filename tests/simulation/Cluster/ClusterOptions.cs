@@ -57,14 +57,18 @@ internal sealed record ClusterOptions
     /// <summary>One fault lasts, and then hosts fail together, in place of the many short faults.</summary>
     public bool IsLasting { get; init; }
 
+    /// <summary>The disks of the spools are slow, pause and give errors, between fewer of the other faults.</summary>
+    public bool HasSickDisks { get; init; }
+
     /// <summary>The first release has neither databases nor disks. A recovery is not mixed with an upgrade.</summary>
     public ClusterStory StoryOf(ulong seed)
     {
         var story = FaultsOf(seed);
         if (IsLasting)
-            return LastingStories.Of(story);
+            return LastingStories.Of(story, HasSickDisks);
         var isFromPrevious = IsUpgraded && !story.LosesMajority && (HasDatabase || HasDisk || seed % 2 == 1);
-        return isFromPrevious ? story.FromPreviousRelease() : story;
+        story = isFromPrevious ? story.FromPreviousRelease() : story;
+        return HasSickDisks ? SickDisks.Among(story) : story;
     }
 
     private ClusterStory FaultsOf(ulong seed) =>
@@ -82,6 +86,7 @@ internal sealed record ClusterOptions
         $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
         + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
         + $"{(HasDirectory ? " --directories" : "")}{(IsLasting ? " --lasting" : "")}"
+        + $"{(HasSickDisks ? " --sick-disks" : "")}"
         + $"{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
         + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
         + $"{(Break is null ? "" : $" --break {Break}")}";

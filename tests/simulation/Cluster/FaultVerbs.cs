@@ -64,6 +64,8 @@ internal static class FaultVerbs
                 Ask(w, WorldCluster.Configure(s.Number == 0 ? WorldCluster.WithoutWitness(w.Definition) : w.Definition))
             ),
             ["serves-all"] = (0, 1, Expectations.ServesAll),
+            ["all-served"] = (0, 1, Expectations.AllServed),
+            ["nothing-moves"] = (0, 1, Expectations.NothingMoves),
             ["serves-nothing"] = (0, 1, Expectations.ServesNothing),
             ["cut-sites"] = (0, 1, (w, _, s) => SiteFaults.CutLink(w, s.Duration)),
             ["site-off"] = (0, 1, (w, h, s) => SiteFaults.PowerOff(w, h, s.Duration)),
@@ -93,7 +95,10 @@ internal static class FaultVerbs
             ["hold"] = (0, 1, (w, h, _) => h.ReadMax = w.Log.Count),
             ["release"] = (0, 1, (_, h, _) => h.ReadMax = int.MaxValue),
             ["full-disk"] = (20, 5000, (w, h, s) => h.Disk.Fill(w.Now + s.Duration)),
-            ["slow-disk"] = (20, 1200, SlowDisk),
+            ["slow-disk"] = (20, 1200, (w, h, s) => h.Disk.SlowPromises(w.Now + (s.Duration * 3), s.Duration)),
+            ["slow-flushes"] = (0, 2000, SickDisks.Slow),
+            ["pause-disks"] = (0, 25000, SickDisks.Pause),
+            ["fail-disks"] = (0, 25000, SickDisks.Fail),
             ["fail-start"] = (20, 5000, (w, h, s) => Trouble(w, h, s, ActionKind.Start)),
             ["fail-stop"] = (10, 3000, (w, h, s) => Trouble(w, h, s, ActionKind.Stop)),
             ["fail-monitor"] = (15, 5000, (w, h, s) => Trouble(w, h, s, ActionKind.Monitor)),
@@ -259,12 +264,6 @@ internal static class FaultVerbs
                 world.Network.Cut(other, one, step.Duration);
             }
         }
-    }
-
-    private static void SlowDisk(World world, WorldHost host, FaultStep step)
-    {
-        host.Disk.Slowness = step.Duration;
-        host.Disk.SlowUntil = world.Now + (step.Duration * 3);
     }
 
     /// <summary>On this host, actions of one kind fail for the resources whose home is one of the step's other

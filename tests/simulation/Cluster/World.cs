@@ -53,6 +53,7 @@ internal sealed class World
         FirstLevel = level;
         Random = new SplitMix64(seed);
         SnapshotRandom = new SplitMix64(seed + 1_000_003);
+        DiskRandom = new SplitMix64(seed + 2_000_003);
         Definition = definition;
         Sites = Topology.Of(definition).Sites;
         SiteDelay = Sites.IsEmpty ? TimeSpan.Zero : TimeSpan.FromMilliseconds((long)(seed % 16));
@@ -83,6 +84,9 @@ internal sealed class World
 
     /// <summary>Separate random numbers, so that a seed gives the same faults with and without snapshots.</summary>
     public SplitMix64 SnapshotRandom { get; }
+
+    /// <summary>Separate random numbers for what sick disks store.</summary>
+    public SplitMix64 DiskRandom { get; }
 
     /// <summary>Percentage of starts and of lagging reads that get a snapshot in place of entries.</summary>
     public int Snapshots { get; set; }

@@ -18,6 +18,9 @@ internal sealed class WorldLog
 
     private const int SlowMillisecondsMax = 1000;
 
+    /// <summary>The votes, and the first entry of the term.</summary>
+    private const int FlushesOfElection = 2;
+
     private readonly List<(LogIndex Index, EventBatch Batch)> _entries = [];
     private readonly List<TimeSpan> _committedAt = [];
     private readonly List<ClusterState> _states = [];
@@ -83,6 +86,7 @@ internal sealed class WorldLog
             (
                 _world.Now
                     + (_world.SiteDelay * 2)
+                    + FlushTime(from)
                     + TimeSpan.FromMilliseconds(
                         2
                             + _world.Random.Below(6)
@@ -96,11 +100,24 @@ internal sealed class WorldLog
         );
 
     /// <summary>Whether the node knows that the entry is committed. The leader knows this at once, the others a
-    /// heartbeat later.</summary>
+    /// heartbeat later, and after a flush of their own.</summary>
     public bool IsTold(NodeId node, int place) =>
         node == _leader
-        || _world.Heartbeat == TimeSpan.Zero
-        || (_leader is not null && _world.Now >= _committedAt[place] + _world.Heartbeat);
+        || (
+            _world.Now >= _committedAt[place] + _world.Heartbeat + _world.Hosts[node].Disk.FlushTime(_world.Now)
+            && (_leader is not null || _world.Heartbeat == TimeSpan.Zero)
+        );
+
+    /// <summary>The time until the leader and a majority of the members have flushed something.</summary>
+    private TimeSpan FlushTime(WorldHost leader)
+    {
+        var times = _members
+            .Keys.Select(member => _world.Hosts[member])
+            .Where(Votes)
+            .Select(host => host.Disk.FlushTime(_world.Now))
+            .Order();
+        return TimeOrder.Latest(leader.Disk.FlushTime(_world.Now), times.ElementAtOrDefault(_members.Count / 2));
+    }
 
     /// <summary>Members by name, each with the identity of the spool that holds its vote.</summary>
     public IReadOnlyDictionary<NodeId, string> Members => _members;
@@ -132,8 +149,10 @@ internal sealed class WorldLog
 
     public void LoseLeader()
     {
+        var flushes = TimeSpan.Zero;
         if (_leader is { } old)
         {
+            flushes = FlushTime(_world.Hosts[old]) * FlushesOfElection;
             if (Has(_world.Hosts[old]))
                 _world.Hosts[old].LeadershipChanged(isLeading: false);
             // Proposals of the old leader may have reached enough members, which then commit them.
@@ -142,7 +161,7 @@ internal sealed class WorldLog
             _proposals.RemoveAll(p => p.From.Id == old);
         }
         _leader = null;
-        _electionAt = _world.Now + TimeSpan.FromMilliseconds(300 + _world.Random.Below(900));
+        _electionAt = _world.Now + flushes + TimeSpan.FromMilliseconds(300 + _world.Random.Below(900));
     }
 
     public void Advance()
@@ -184,8 +203,7 @@ internal sealed class WorldLog
         foreach (var member in _members.Keys)
         {
             var other = _world.Hosts[member];
-            var votes = other.IsTakingPart && !other.Disk.IsFull(_world.Now) && IsMember(other);
-            if (votes && (other == host || AreLinked(host, other)) && --missing == 0)
+            if (Votes(other) && (other == host || AreLinked(host, other)) && --missing == 0)
                 return true;
         }
         return false;
@@ -214,7 +232,9 @@ internal sealed class WorldLog
     public bool IsMember(WorldHost host) =>
         Has(host) && _members.TryGetValue(host.Id, out var identity) && identity == host.Identity;
 
-    private bool CanLead(WorldHost host) => IsMember(host) && !host.Disk.IsFull(_world.Now) && IsConnected(host);
+    private bool CanLead(WorldHost host) => Votes(host) && IsConnected(host);
+
+    private bool Votes(WorldHost host) => host.IsTakingPart && host.Disk.Stores(_world.Now) && IsMember(host);
 
     /// <summary>A change of members is committed by those who are members after it.</summary>
     private bool HasMajorityAfter(LogStep step)

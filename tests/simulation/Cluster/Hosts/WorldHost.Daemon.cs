@@ -19,7 +19,7 @@ internal sealed partial class WorldHost
     /// <summary>Time that a management card needs to switch the host off.</summary>
     private static readonly TimeSpan FenceTime = TimeSpan.FromSeconds(2);
 
-    private readonly WorldDisk _disk = new();
+    private readonly WorldDisk _disk;
     private readonly Queue<(TimeSpan At, FenceStep Step)> _fences = new();
     private PromiseTable _promises = PromiseTable.Empty;
     private RunTable _runTable = RunTable.Empty;
@@ -50,6 +50,7 @@ internal sealed partial class WorldHost
         Trouble.Length > 0 ? Trouble
         : _world.Now < TroubledUntil ? "its run directory cannot be written: no space left"
         : _disk.IsFull(_world.Now) ? "its log cannot be written: no space left"
+        : _disk.IsFailing(_world.Now) && (Applied < Log.Count || Log.Leader is null) ? "its log cannot be written: I/O"
         : "";
 
     public int Applied { get; private set; }
@@ -124,7 +125,7 @@ internal sealed partial class WorldHost
         _core = null;
         InterruptGeneration();
         _inbox.Clear();
-        _disk.Forget();
+        _promises = _disk.Interrupt(_world.Now) ?? _promises;
         _fences.Clear();
         Machine.EndInProcess();
         EndDatabaseWork();
@@ -143,14 +144,14 @@ internal sealed partial class WorldHost
 
     private void StorePending()
     {
-        while (_core is not null && _disk.TryFinish(_world.Now, out var write, out var isStored))
+        while (_core is not null && _disk.TryFinish(_world.Now, out var write, out var isOnDisk))
         {
-            if (isStored)
+            if (isOnDisk)
                 _promises = write.Table;
-            if (isStored)
-                _core.PromiseStored(Clock, write.WriteId);
-            else
+            if (_disk.Refuses(_world.Now))
                 _core.PromiseFailed(Clock, write.WriteId);
+            else
+                _core.PromiseStored(Clock, write.WriteId);
         }
     }
 
@@ -159,7 +160,7 @@ internal sealed partial class WorldHost
     {
         if (_core is null || _world.Now < _behindUntil || !ReadBase())
             return;
-        if (Applied == Log.Count || _disk.IsFull(_world.Now))
+        if (Applied == Log.Count || !_disk.Stores(_world.Now))
             return;
         if (Applied >= OnDisk && !Log.Reaches(this))
             return;

@@ -40,9 +40,7 @@ internal sealed partial class WorldHost
 
     void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first) =>
         _beginning = (
-            _world.Now
-                + TimeSpan.FromMilliseconds(5 + _world.Random.Below(20))
-                + (_world.Now < _disk.SlowUntil ? _disk.Slowness : TimeSpan.Zero),
+            _world.Now + TimeSpan.FromMilliseconds(5 + _world.Random.Below(20)) + _disk.PromiseTime(_world.Now),
             promises,
             first
         );
@@ -68,13 +66,15 @@ internal sealed partial class WorldHost
 
     private void StepGenerations()
     {
-        if (_takingOver is { } promises)
+        if (_disk.IsPaused(_world.Now))
+            return;
+        if (_takingOver is { } promises && !_disk.IsFailing(_world.Now))
             TakeOver(promises);
         // Like the daemon, it waits for a promise that is being written.
         if (_core is null || _beginning is not { } beginning || _world.Now < beginning.At || _disk.IsWriting)
             return;
         _beginning = null;
-        if (_disk.IsFull(_world.Now))
+        if (_disk.Refuses(_world.Now))
         {
             _core.GenerationFailed(Clock, "no space");
             return;
@@ -106,7 +106,7 @@ internal sealed partial class WorldHost
         if (_beginning is not { } beginning)
             return;
         _beginning = null;
-        if (!_disk.IsFull(_world.Now) && _world.Percent() < 50)
+        if (!_disk.Refuses(_world.Now) && _world.Percent() < 50)
             Begin(beginning.Promises, beginning.First);
     }
 

@@ -39,6 +39,7 @@ internal sealed partial class WorldHost : INodeEffects
             < 66 => 1.0,
             _ => 1.001,
         };
+        _disk = new WorldDisk(world.DiskRandom);
         Machine = new WorldMachine(world, this);
         _guard = new WorldGuard(world, this);
         Original = new WorldOriginal(world, this);
@@ -312,7 +313,8 @@ internal sealed partial class WorldHost : INodeEffects
         }
         KeepDeadline();
         ReplaceDaemon();
-        if (_core is null && _restartAt <= _world.Now)
+        // A daemon stores its incarnation before it does anything else.
+        if (_core is null && _restartAt <= _world.Now && !_disk.IsPaused(_world.Now) && !_disk.IsFailing(_world.Now))
             StartDaemon();
         if (_core is null || IsPaused)
         {

@@ -29,7 +29,7 @@ internal static class CauseChecks
                     if (Agrees(world, host, status.Nodes.First(n => n.Name == host.Id.Value), finding) is { } isSo)
                         checks.Expect(isSo, "cause", status, $"this is not so: {finding.Sentence}");
                 }
-                if (host.IsOn && !host.Disk.IsFull(world.Now))
+                if (host.IsOn && host.Disk.Stores(world.Now))
                     continue;
                 checks.Expect(about.Any() || !status.Cluster.HasQuorum, "cause", status, $"omits {host.Id}");
             }
@@ -45,12 +45,13 @@ internal static class CauseChecks
             || world.Hosts.Keys.Any(other =>
                 world.Network.IsCut(host.Id, other) || world.Network.IsCut(other, host.Id)
             );
+        var isUnwritable = !host.Disk.Stores(world.Now);
         return finding.Code switch
         {
-            "node-trouble" => host.Disk.IsFull(world.Now),
+            "node-trouble" => isUnwritable,
             "node-silent" or "site-link" => isUnreachable,
-            "node-down" => isUnreachable || (host.Disk.IsFull(world.Now) && line.Trouble is not null),
-            "node-expired" => isUnreachable || host.Disk.IsFull(world.Now),
+            "node-down" => isUnreachable || (isUnwritable && line.Trouble is not null),
+            "node-expired" => isUnreachable || isUnwritable,
             _ => null,
         };
     }

@@ -24,19 +24,20 @@ internal static class LastingStories
     private static readonly string[] Wishes = ["standby", "move", "stop", "maintenance", "maintain"];
 
     /// <summary>The cluster of that story, with other steps.</summary>
-    public static ClusterStory Of(ClusterStory story)
+    /// <param name="isOfDisks">The fault that lasts is one of <see cref="SickDisks"/>.</param>
+    public static ClusterStory Of(ClusterStory story, bool isOfDisks = false)
     {
         var random = new SplitMix64(story.Seed ^ 0x1F83D9AB);
         var nodes = Shuffled();
-        if (story.Seed % 5 == OutageTurn)
+        if (story.Seed % 5 == OutageTurn && !isOfDisks)
             return story with { Steps = Outage(random, nodes, isOfDaemons: story.Seed % 25 == DaemonTurn) };
-        var isWish = random.Chance(0.3);
+        var isWish = random.Chance(0.3) && !isOfDisks;
         var verb = isWish ? Wishes[random.Below(Wishes.Length)] : Faults[random.Below(Faults.Length)];
         var number = isWish || verb == "delay" ? random.Between(20, 150) : Lasting;
         List<FaultStep> steps =
         [
-            new(Calm, verb, nodes[0], [nodes[1]], number),
-            new(Noticed, "check-causes", nodes[0], [], MoveTime),
+            isOfDisks ? SickDisks.Fault(random, story.Nodes, Lasting) : new(Calm, verb, nodes[0], [nodes[1]], number),
+            new(isOfDisks ? Noticed * 2 : Noticed, "check-causes", nodes[0], [], MoveTime),
         ];
         if (isWish && random.Chance(0.6))
             steps.Add(new(TimeSpan.Zero, "try-remedies", nodes[1], [], 1));

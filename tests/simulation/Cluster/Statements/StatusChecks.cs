@@ -17,6 +17,9 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     /// <summary>A full disk counts as trouble after one second, at the next tick.</summary>
     private static readonly TimeSpan TroubleTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>Time until the next test of a disk has begun, and counts as hanging.</summary>
+    private static readonly TimeSpan HangTime = TimeSpan.FromSeconds(10);
+
     /// <summary>Time until a slow simulated daemon has looked at its database.</summary>
     private static readonly TimeSpan CopyLookTime = TimeSpan.FromSeconds(4);
 
@@ -98,9 +101,12 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
             var isThere = Facts.AwayFor(id) <= Detection;
             if (node.IsUp || StateValues.Of(status, node) > NodeValue.Pending)
                 Expect(isThere, "up", status, $"{id} has been away for {Words.Span(Facts.AwayFor(id))}");
-            var isWell = isThere && Facts.FullFor(id) <= Detection + TroubleTime;
+            var isWell =
+                isThere
+                && Facts.FullFor(id) <= Detection + TroubleTime
+                && (Facts.SickFor(id) <= Detection + HangTime || status.Cluster.FeatureLevel < FeatureLevel.Sixth);
             if (isHealthy)
-                Expect(isWell, "healthy", status, $"{id} is away, or its disk is full");
+                Expect(isWell, "healthy", status, $"{id} is away, or its disk stores nothing");
         }
         foreach (var slot in status.Slots.Where(s => !Health.IsLeft(status, s)))
         {
