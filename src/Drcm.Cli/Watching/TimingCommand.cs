@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching;
 
-/// <summary><c>drcm timing</c>: the worst pauses, what each setting would have cost, and the one to choose.</summary>
+/// <summary><c>drcm timing</c>: the worst pauses, the disks, what each setting would have cost, and the one to choose.
+/// </summary>
 internal static class TimingCommand
 {
     public static Command Create()
@@ -42,10 +43,21 @@ internal static class TimingCommand
             );
             terminal.Out.WriteLine(PlainTable.Render(new(["PAUSE", "NODE", "TIME", "SEEN BY"], [.. pauses])));
         }
+        if (!answer.Disks.IsEmpty)
+            terminal.Out.WriteLine(PlainTable.Render(new(["NODE", "FLUSH", "DISK"], [.. answer.Disks.Select(Row)])));
         string[] headers = ["DEAD AFTER", "SETTING", "TOLERATES", "LOST LEASES", "FALSE DEATHS", ""];
         terminal.Out.WriteLine(PlainTable.Render(new(headers, [.. answer.Settings.Select(Row)])));
         terminal.Say(answer.Advice);
     }
+
+    private static Cell[] Row(SpoolDisk disk) =>
+        [
+            disk.Node,
+            string.Create(CultureInfo.InvariantCulture, $"{disk.FlushMs:0.#} ms"),
+            disk.IsHanging ? $"has hung for {Seconds(disk.WaitingMs)}"
+            : disk.IsSlow ? "slow"
+            : "good",
+        ];
 
     private static Cell[] Row(TimingSetting setting) =>
         [

@@ -17,8 +17,8 @@ internal sealed partial class NodeLoop
     private PromiseTable? _takingOver;
     private TimeSpan _takeOverTriedAt;
 
-    /// <summary>Completes when this node has given up its history for a newer one: the daemon then has to
-    /// restart.</summary>
+    /// <summary>Completes when this node has given up its history for a newer one, or needs a new incarnation: the
+    /// daemon then has to restart.</summary>
     public Task Superseded => _superseded.Task;
 
     /// <summary>Directory of the log that this node kept during a split brain, in which both nodes continued alone. Its
@@ -48,6 +48,7 @@ internal sealed partial class NodeLoop
         {
             Cluster = [.. definition.OwnAddresses.Select(IPAddress.Parse)],
             Held = [.. _core.HeldByPeer.Select(IPAddress.Parse)],
+            Floating = [.. _core.AddressesToAsk.Take(SampleQuestion.FloatingMax).Select(IPAddress.Parse)],
         };
         EndIfItFails(SampleAsync(id, question));
     }
@@ -63,8 +64,16 @@ internal sealed partial class NodeLoop
     void INodeEffects.TakeOver(PromiseTable promises)
     {
         _takingOver = promises;
-        _ = StoreAsync(_storing, () => true, _ => Post(_ => GiveHistoryUp()));
+        GiveHistoryUp();
     }
+
+    /// <summary>If the number cannot be stored, the next one still follows the clock.</summary>
+    void INodeEffects.Restart(Incarnation after) =>
+        _ = StoreAsync(
+            _storing,
+            () => BestEffort.Do(() => IncarnationFile.ContinueAfter(_parts.SpoolDir, after)),
+            _ => _superseded.TrySetResult()
+        );
 
     private async Task SampleAsync(long id, SampleQuestion question)
     {
@@ -156,17 +165,17 @@ internal sealed partial class NodeLoop
     /// log. The old log stays where it is.</summary>
     private void GiveHistoryUp()
     {
-        if (
-            _takingOver is not { Generation: var newer } promises
-            || _superseded.Task.IsCompleted
-            || !_storing.IsCompleted
-        )
+        if (_takingOver is not { } promises || _superseded.Task.IsCompleted)
             return;
         _takeOverTriedAt = _parts.Clock.Now;
-        try
+        var (own, newer) = (_core.Generation, promises.Generation);
+        _storing = StoreAsync(_storing, () => WhyNotStored(promises), whyNot => Post(_ => End(whyNot)));
+
+        void End(string? whyNot)
         {
-            var own = _core.Generation;
-            _parts.Promises.Write(promises);
+            _promiseTrouble = whyNot;
+            if (whyNot is not null || _superseded.Task.IsCompleted)
+                return;
             if (own.Number == newer.Number)
             {
                 LogLost(newer.ToString(), own.ToString());
@@ -174,11 +183,6 @@ internal sealed partial class NodeLoop
             }
             LogSuperseded(newer.ToString());
             _superseded.TrySetResult();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            LogPromiseFailed(_parts.Promises.FilePath, e.Message);
-            _promiseTrouble = $"its promises cannot be written: {e.Message}";
         }
     }
 

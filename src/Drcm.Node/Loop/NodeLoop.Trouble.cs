@@ -1,4 +1,5 @@
 using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Reconciliation;
 using Microsoft.Extensions.Logging;
 
@@ -43,11 +44,15 @@ internal sealed partial class NodeLoop
     {
         if (_unsavedTable is { } table && _parts.Clock.Now - _tableTriedAt >= TablePause)
             SaveRunTable(table);
-        if (_takingOver is not null && _parts.Clock.Now - _takeOverTriedAt >= TablePause)
+        if (_takingOver is not null && _storing.IsCompleted && _parts.Clock.Now - _takeOverTriedAt >= TablePause)
             GiveHistoryUp();
         var log = _parts.Log.Trouble is { } why ? $"its log cannot be written: {why}" : null;
-        var what = _tableTrouble ?? _promiseTrouble ?? log;
-        Step(now => _core.Trouble(now, what));
+        var disk =
+            _core.State.Level >= FeatureLevel.Sixth && _parts.Disk?.Newest?.Fault is { } fault
+                ? $"the disk of its spool cannot be written: {fault}"
+                : null;
+        var spool = _promiseTrouble ?? log ?? disk;
+        Step(now => _core.Trouble(now, _tableTrouble ?? spool, isOfSpool: spool is not null));
     }
 
     /// <summary>Marks that this node's log needs the features of a level, so that an older release refuses the

@@ -88,7 +88,11 @@ internal sealed partial class NodeLoop : IDisposable
     /// inputs that were received a moment ago.</summary>
     public ClusterState State => _core is { } core ? core.State : ClusterState.Empty;
 
-    public void Start() => _thread.Start();
+    public void Start()
+    {
+        _parts.Disk?.Start();
+        _thread.Start();
+    }
 
     /// <param name="isOfHost">The host shuts down as well.</param>
     public void Shutdown(bool isOfHost) => Post(now => _core.Shutdown(now, isOfHost));
@@ -209,6 +213,7 @@ internal sealed partial class NodeLoop : IDisposable
     public void Dispose()
     {
         _stopping.Cancel();
+        _parts.Disk?.Dispose();
         _queue.Close();
         if (_thread.IsAlive)
             _thread.Join();
@@ -299,6 +304,8 @@ internal sealed partial class NodeLoop : IDisposable
     private void TickCore(TimeSpan now)
     {
         _core.SetClock(now, _parts.Clock.Wall);
+        if (_parts.Disk?.Newest is { } disk)
+            _core.DiskTested(disk.Test);
         _core.Tick(now);
         _parts.Log.StandLast(_core.StandsLast);
     }

@@ -56,4 +56,8 @@ internal sealed record NodeLoopParts(
     EventMeter Meter,
     LeaseMargin LeaseMargin,
     string SpoolDir
-);
+)
+{
+    /// <summary>Null: the disk is not tested.</summary>
+    public DiskTester? Disk { get; init; }
+}

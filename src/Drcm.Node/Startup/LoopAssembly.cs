@@ -163,6 +163,9 @@ internal sealed class LoopAssembly
             Meter: peers.Meter,
             LeaseMargin: peers.LeaseMargin,
             SpoolDir: local.SpoolDir
-        );
+        )
+        {
+            Disk = new DiskTester(local.SpoolDir, new KernelClock()),
+        };
     }
 }

@@ -25,6 +25,9 @@ public sealed record LeaderView
     /// <summary>The other node of a pair, if somebody has confirmed to this node that it is off.</summary>
     public NodeId? ConfirmedOff { get; init; }
 
+    /// <summary>The other node of a pair, or its guard, has said that it has given its resources up (T4).</summary>
+    public bool HasProof { get; init; }
+
     /// <summary>How long this leader has led.</summary>
     public TimeSpan LeadingFor { get; init; }
 

@@ -13,7 +13,7 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
 
     private PromiseTable? _beginning;
     private TimeSpan? _notBefore;
-    private bool _isTakingOver;
+    private bool _isEnding;
 
     /// <summary>The operator's command that waits for the new generation.</summary>
     private long? _recovery;
@@ -21,7 +21,7 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
     /// <summary>The first state of a new generation is being written to disk.</summary>
     public bool IsBeginning => _beginning is not null;
 
-    public bool IsUnderWay => IsBeginning || _isTakingOver;
+    public bool IsUnderWay => IsBeginning || _isEnding;
 
     public bool MustWait(TimeSpan now) => IsUnderWay || now < _notBefore;
 
@@ -84,9 +84,16 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
 
     public void TakeOver(Generation newer)
     {
-        _isTakingOver = true;
+        _isEnding = true;
         effects.Note($"joins generation {newer}: its own log is set aside");
         effects.TakeOver(lease.View.Promises.StepDown(newer));
+    }
+
+    /// <summary>Ends this run in its present generation.</summary>
+    public void Restart(Incarnation after)
+    {
+        _isEnding = true;
+        effects.Restart(after);
     }
 
     /// <summary>Answers the operator's recovery command. False: there is none.</summary>

@@ -54,6 +54,10 @@ public interface INodeEffects : IReconcilerEffects
     /// <param name="promises">Content of the promise file from then on.</param>
     void TakeOver(PromiseTable promises);
 
+    /// <summary>Restart the daemon without a handover, with a greater incarnation than <paramref name="after"/>.
+    /// </summary>
+    void Restart(Incarnation after);
+
     /// <summary>The cluster was recovered without this host. Stop the servers of its databases, which need no lease,
     /// and give them no further order.</summary>
     void Discarded(ClusterDefinition definition);

@@ -22,6 +22,10 @@ internal sealed class Leader(
     /// keeps a proposal from taking effect twice.</summary>
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>So many flushes of the slowest disk come on top. A second proposal would only wait behind the first.
+    /// </summary>
+    private const int FlushesOfProposal = 3;
+
     /// <summary>Pause after a proposal without effect, so that a log engine that refuses proposals does not keep the
     /// processor busy.</summary>
     private static readonly TimeSpan ProposalPause = TimeSpan.FromMilliseconds(20);
@@ -211,6 +215,7 @@ internal sealed class Leader(
                     .Select(n => n.Id),
             ],
             ConfirmedOff = pair.IsConfirmed ? pair.Peer : null,
+            HasProof = pair is { IsVouchedFor: true, IsConfirmed: false },
             Self = options.Self,
             Edited = file.Edited,
             KnowsSolo = options.MayGoSolo,
@@ -233,13 +238,16 @@ internal sealed class Leader(
             ExpiredFailures = _clocks.ExpiredFailures(now),
         };
 
+    private TimeSpan SlowestFlush(TimeSpan now) =>
+        lease.HeardReports(now).Values.Max(heard => heard.Report.Flushes?.Usual) ?? TimeSpan.Zero;
+
     private bool Propose(TimeSpan now, Decision decision, string actor)
     {
         NoteRefusals([.. decision.Refusals.Select(r => r.Sentence)]);
         if (decision.Events.IsEmpty)
             return false;
         _reportsProposed = 0;
-        _waitsUntil = now + ProposalTimeout;
+        _waitsUntil = now + ProposalTimeout + (SlowestFlush(now) * FlushesOfProposal);
         _decidedAfter = LogIndex.None;
         _proposal = (_state.Version, actor);
         effects.Propose(_state.Version, decision.Events, actor);

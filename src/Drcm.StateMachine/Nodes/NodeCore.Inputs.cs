@@ -127,11 +127,16 @@ public partial class NodeCore
 
     /// <summary>Reports the present problem of this node. Called at every tick.</summary>
     /// <param name="what">The problem in words; null: there is none.</param>
-    public void Trouble(TimeSpan now, string? what)
+    /// <param name="isOfSpool">The log or the promises cannot be written, whatever else is wrong.</param>
+    public void Trouble(TimeSpan now, string? what, bool isOfSpool = false)
     {
+        _pair.GivingUp.SeeSpool(isOfSpool);
         if (_trouble.Follow(now, what))
             Take(now, () => { });
     }
+
+    /// <summary>The newest test of the spool's disk. Called before every tick.</summary>
+    public void DiskTested(FlushTest test) => _lease.View.Flushes.See(test);
 
     /// <summary>The daemon has to end (SIGTERM): a planned handover. Ends with
     /// <see cref="INodeEffects.Leave"/>.</summary>
@@ -204,8 +209,6 @@ public partial class NodeCore
         var isAlone = _pair.Source == LeaseSource.Solo;
         if (Peer != node || !(isAlone || (_pair.Source == LeaseSource.Pair && !IsLeading)))
             return $"{node} is not the other node of a pair that may continue alone";
-        if (isAlone && _pair.MayStart(now) && !IsPeerJoining)
-            return $"this node already continues without {node}: there is nothing to confirm";
         if (_lease.View.VoiceAt(node) is { } at && now - at < _lease.View.Timing.DeadAfter)
             return $"{node} is reachable: it may still act; switch it off, then confirm";
         if (_originals.Seen.Contains(node))

@@ -41,6 +41,12 @@ public partial class NodeCore
     /// <summary>Floating addresses that the other node of the pair holds according to the log.</summary>
     public IEnumerable<string> HeldByPeer => Peer is { } peer ? Pairs.AddressesHeldBy(State, peer) : [];
 
+    /// <summary>Floating addresses that must not answer before this node begins alone (T8).</summary>
+    public virtual IEnumerable<string> AddressesToAsk =>
+        _pair.BootsAlone && !_reconciler.HoldsExclusive
+            ? State.Definition!.Resources.OfType<IpAddressDefinition>().SelectMany(ip => ip.NormalAddresses)
+            : [];
+
     /// <summary>The timeout of a sample of the arbitrator and the other node: a tenth of D.</summary>
     public TimeSpan SampleInterval => _pair.SampleInterval;
 

@@ -52,7 +52,7 @@ public partial class NodeCore
             effects,
             lease,
             new Reconciler(options.Self, options.Incarnation, options.Adopted, options.Definition),
-            new PairCore(options, lease, new SoloCore())
+            new PairCore(options, lease, new SoloCore(), new GivingUp(lease.View, options.TroubleMemory))
         ) { }
 
     private protected NodeCore(
@@ -122,10 +122,7 @@ public partial class NodeCore
         {
             if (message is AnswerMessage { Kind: AnswerKind.Released } word)
             {
-                if (_pair.HearGuard(word))
-                    _effects.Note(
-                        $"the guard of {word.From} reports that its daemon is dead and holds nothing exclusive"
-                    );
+                HearProof(now, word);
             }
             else if (_lease.RefusalOf(now, message, isOfOldKey: false, _leaseOutputs) is { } refusal)
             {
@@ -142,6 +139,7 @@ public partial class NodeCore
                 _originals.Forget(message.From);
                 _pair.Hear(now, message);
                 _lease.Receive(now, message, _leaseOutputs);
+                AnswerWithProof(now, message);
             }
         });
 
@@ -180,110 +178,6 @@ public partial class NodeCore
         );
     }
 
-    /// <summary>Steps of a node that may continue alone as one of a pair. In any cluster, it also gives way to a newer
-    /// history.</summary>
-    private void StepPair(TimeSpan now)
-    {
-        _pair.Step(now, IsPeerJoining);
-        GiveWay();
-        if (Peer is not { } peer)
-            return;
-        if (_pair.BeginSample(now) is { } sample)
-            _effects.Sample(sample);
-        _fencing.FencePeer(
-            now,
-            State,
-            peer,
-            isStaying: !_leaving.HasBegun && _trouble.What is null && !_generations.IsBeginning
-        );
-        var needsPeer = _pair.Source == LeaseSource.Pair || IsPeerJoining;
-        if (needsPeer && ObstacleAt(now) == SoloObstacle.None)
-            GoAlone(_pair.HasWatched);
-        else if (
-            _pair.Source == LeaseSource.Solo
-            && HasNewLoss
-            && !_generations.MustWait(now)
-            && _lease.View is { TakesPart: true, Promises.IsFlushed: true }
-        )
-            _generations.Begin($"an operator has given up the rows of {peer}", Pairs.Renew);
-    }
-
-    /// <summary>This node is the only voter, but its log already needs the other node. If that node is lost again now,
-    /// only a new generation lets this one continue.</summary>
-    private bool IsPeerJoining =>
-        _pair is { Source: LeaseSource.Solo, Peer: { } peer }
-        && _lease.View.KnowsVoters
-        && _leader.Members.Members?.Contains(peer) == true;
-
-    private protected virtual bool HasNewLoss => Pairs.HasNewLoss(State);
-
-    private protected virtual Generation? NewerHistory => _lease.View.Histories.Newer;
-
-    /// <summary>Decides a command, or refuses it if a newer history exists. A node that has stepped down still leads
-    /// its own log until it has copied the newer log. A primary promoted there would acknowledge commits that are then
-    /// set aside.</summary>
-    private Decision DecideInOwnHistory(Command command) =>
-        NewerHistory is { } newer
-            ? new Decision(
-                [],
-                [
-                    new Refusal(
-                        RefusalCode.NotYet,
-                        $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it "
-                            + $"reaches {newer.Owner}"
-                    ),
-                ]
-            )
-        : WhyNotEndPair(command) is { } why ? new Decision([], [new Refusal(RefusalCode.NotYet, why)])
-        : _watch.Checked(State, Decide(command));
-
-    /// <summary>Refuses the removal of the other node while this one may be the one that is cut off. As the only
-    /// voter, it would have a lease without the arbitrator.</summary>
-    private string? WhyNotEndPair(Command command) =>
-        command is Configure configure
-        && _pair.Source == LeaseSource.Solo
-        && _lastStep is { } now
-        && DefinitionText.Read(configure.Definition, out _) is { } next
-        && Pairs.IsOnlyVoter(State, next)
-            ? WhyNotAlone(now)
-            : null;
-
-    private void GoAlone(bool hasWatched) =>
-        _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
-
-    /// <summary>Joins the other node's history if that is newer (T5). Exclusive resources are released first.</summary>
-    private void GiveWay()
-    {
-        if (_lease.View.Histories.IsDiscarded && !IsDiscarded)
-        {
-            IsDiscarded = true;
-            _effects.Discarded(State.Definition ?? _options.Definition);
-        }
-        if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay)
-            return;
-        _held.EndInherited();
-        // A discarded node gets no other log, and without one it would never probe for leftover resources.
-        if (IsDiscarded && _reconciler.WaitsToLook)
-            return;
-        if (!_reconciler.HoldsExclusive && !_reconciler.IsActing)
-            _generations.TakeOver(newer);
-    }
-
-    /// <summary>What keeps this node from continuing alone, including its own plans. Obstacles that may last come
-    /// first, because people read the result.</summary>
-    private SoloObstacle ObstacleAt(TimeSpan now)
-    {
-        if (_generations.MustWait(now))
-            return SoloObstacle.Changing;
-        if (_pair.Obstacle is not SoloObstacle.None and var obstacle)
-            return obstacle;
-        if (IsRemoved)
-            return SoloObstacle.NotUp;
-        if (_leaving.HasBegun || _trouble.What is not null)
-            return SoloObstacle.Leaving;
-        return _lease.View.Promises.IsFlushed ? SoloObstacle.None : SoloObstacle.Flushing;
-    }
-
     private void Reconcile(TimeSpan now)
     {
         // The order is given twice. Before the step: no start begins under an order that is older than its lease. After
@@ -303,7 +197,7 @@ public partial class NodeCore
             Mounted = _host.Mounts.Mounted(State),
             MissingLinks = _host.Links.Missing,
             IsDiscarded = isDiscarded,
-            Loss = _losses.At(now, _held.End),
+            Loss = LossAt(now),
         };
         _reconciler.Step(input, _effects);
         _held.GiveOrder(now);
@@ -324,6 +218,7 @@ public partial class NodeCore
             IsHostLeaving = _leaving.IsOfHost,
             Trouble = _trouble.What ?? "",
             IsTroubleOver = _options.Level >= FeatureLevel.Fifth && _trouble.IsOver,
+            CanGoAlone = CanGoAlone(now),
             HoldsExclusive = _reconciler.HoldsExclusive,
             Inherited = _options.Level >= FeatureLevel.Fifth ? _reconciler.InheritedAt(State) : null,
             Slots = _reconciler.Reports,
@@ -378,8 +273,11 @@ public partial class NodeCore
 
     private void Flush()
     {
-        foreach (var message in _leaseOutputs.Messages)
-            _effects.Send(message.To, message);
+        if (!_pair.GivingUp.IsSilent)
+        {
+            foreach (var message in _leaseOutputs.Messages)
+                _effects.Send(message.To, message);
+        }
         foreach (var (writeId, table) in _leaseOutputs.Writes)
             _effects.StorePromises(writeId, table);
         foreach (var note in _leaseOutputs.Notes)

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
 
-/// <summary><c>arbitration_ip</c> in cm.cfg.</summary>
+/// <summary><c>arbitration_ip</c> and <c>boot_alone</c> in cm.cfg.</summary>
 public sealed class ArbitrationTests
 {
     [Fact]
@@ -38,5 +38,27 @@ public sealed class ArbitrationTests
         var file = CmConfigReader.Read(Sample.Text(server: $"arbitration_ip = {own.KeepAliveAddresses[0]}"));
 
         Assert.Contains(file.Diagnostics, d => d.What.Contains($"belongs to {own.Id}", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("", null, true)]
+    [InlineData("[CM_CHECKS]\nup, tcp 127.0.0.1:80\n[CM_OPTIONS]\nip:web, with=check:up", null, true)]
+    [InlineData("[CM_SERVICES]\nnginx, nginx, nodes=all", "but the file has service:nginx", false)]
+    [InlineData("[CM_NODE]\nnodename = w\nhostname = w\nkeep_alive_ip = 10.0.0.3\nwitness = 1", "no effect", true)]
+    public void Read_BootAlone_IsForTwoNodesWithNothingButAddresses(string more, string? finding, bool isUsable)
+    {
+        var nodes = Enumerable
+            .Range(1, 2)
+            .Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\n");
+
+        var file = CmConfigReader.Read(
+            $"[CM_SERVER]\nboot_alone = 1\n[CM_IPADDRS]\nweb, 10.0.0.9, nodes=all\n{string.Concat(nodes)}{more}\n"
+        );
+
+        Assert.Equal(isUsable, file.Definition is { BootsAlone: true });
+        if (finding is null)
+            Assert.Empty(file.Diagnostics);
+        else
+            Assert.Contains(finding, Assert.Single(file.Diagnostics).What, StringComparison.Ordinal);
     }
 }

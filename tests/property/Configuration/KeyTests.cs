@@ -103,9 +103,10 @@ public sealed class KeyTests
     {
         var definition = CmConfigReader.Read(EveryKey.Text("/opt/program", "/opt", 9)).Definition!;
 
+        // The file has resources that boot_alone refuses.
         Assert.Equal(
             ClusterKeys.All.Select(k => k.Name).Order(StringComparer.Ordinal),
-            ConfigValues.Of(definition).Keys
+            ConfigValues.Of(definition with { BootsAlone = true }).Keys
         );
         Assert.All(definition.Resources, r =>
             Assert.Equal([$"{r.MigrationThreshold}"], ConfigValues.Of(r)["migration_threshold"])

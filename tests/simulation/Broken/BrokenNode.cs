@@ -28,6 +28,10 @@ internal sealed class BrokenNode : NodeCore
             ? new NodeCore(options, now, effects)
             : new BrokenNode(options, now, effects, rules, rules.Protocol.Core(options, now));
 
+    public override IEnumerable<string> AddressesToAsk => _rules.Solo.AsksFloatingAddresses ? base.AddressesToAsk : [];
+
+    private protected override Incarnation? Outlived => _rules.Protocol.OutlivesClone ? base.Outlived : null;
+
     private protected override bool HasNewLoss => _rules.RenewsGenerationAfterLoss && base.HasNewLoss;
 
     private protected override Generation? NewerHistory =>

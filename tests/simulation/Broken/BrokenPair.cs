@@ -6,7 +6,7 @@ namespace Drcm.Simulation.Broken;
 
 /// <summary>A node of a pair that breaks the rules that are off.</summary>
 internal sealed class BrokenPair(NodeCoreOptions node, LeaseCore lease, SoloRules rules)
-    : PairCore(node, lease, rules.Core())
+    : PairCore(node, lease, rules.Core(), new BrokenGivingUp(lease.View, node.TroubleMemory, rules))
 {
     private readonly LeaseCore _lease = lease;
 

@@ -11,6 +11,8 @@ internal sealed class BrokenSolo(SoloRules rules) : SoloCore
 
     public override TimeSpan Row => rules.FullSilence || base.Row == TimeSpan.Zero ? base.Row : TimeSpan.MaxValue;
 
+    public override bool MayPeerBootAlone => rules.ProofNeedsArbitrator && base.MayPeerBootAlone;
+
     public override void Voice(TimeSpan now, bool isLaterRun = false)
     {
         if (rules.VoiceCounts)

@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Simulation.Broken;
@@ -17,6 +18,9 @@ internal sealed class BrokenVoter(LeaseView view, ProtocolRules rules) : Voter(v
         };
         return counts ? kind : AnswerKind.Acknowledged;
     }
+
+    private protected override bool MayLag(NodeId id, NodeReport report) =>
+        rules.BadDiskMayLag && (!rules.LagsOnlyWithoutOrders || base.MayLag(id, report));
 
     public override void NoticeOwnPause(TimeSpan now, TimeSpan last, TimeSpan longest, LeaseOutputs o)
     {

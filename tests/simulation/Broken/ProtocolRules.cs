@@ -55,6 +55,15 @@ internal sealed record ProtocolRules
     /// <summary>O7: a node whose log stands still is expired D after its last acknowledgement; off: at once.</summary>
     public bool LagSafe { get; init; } = true;
 
+    /// <summary>O7: a node with a bad disk may lag while the log asks nothing of it.</summary>
+    public bool BadDiskMayLag { get; init; } = true;
+
+    /// <summary>O7: … and only then.</summary>
+    public bool LagsOnlyWithoutOrders { get; init; } = true;
+
+    /// <summary>O12: a daemon restarts when a clone with a greater incarnation has gone.</summary>
+    public bool OutlivesClone { get; init; } = true;
+
     /// <summary>O8: a refusal that no majority contradicts ends the lease.</summary>
     public bool RefusalReleases { get; init; } = true;
 

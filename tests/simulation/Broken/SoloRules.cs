@@ -2,7 +2,7 @@ using Drcm.StateMachine.Leases.Solo;
 
 namespace Drcm.Simulation.Broken;
 
-/// <summary>One switch for each rule of a pair without a witness (T1 to T6): <see cref="BrokenSolo"/> and
+/// <summary>One switch for each rule of a pair without a witness (T1 to T8): <see cref="BrokenSolo"/> and
 /// <see cref="BrokenPair"/> ignore the rules that are off.</summary>
 internal sealed record SoloRules
 {
@@ -50,6 +50,25 @@ internal sealed record SoloRules
 
     /// <summary>T6: a node that starts alone goes solo only if it was the last one alive.</summary>
     public bool LastAliveOnly { get; init; } = true;
+
+    /// <summary>T7: a node that cannot write its spool gives up.</summary>
+    public bool GivesUp { get; init; } = true;
+
+    /// <summary>T7: only if the other node has just shown that it can write.</summary>
+    public bool PeerMustWrite { get; init; } = true;
+
+    /// <summary>T7: only if the other node can run its resources.</summary>
+    public bool NeedsAnHeir { get; init; } = true;
+
+    /// <summary>T7: a run that has sent the proof never holds anything again. Off: it continues when its disk works.
+    /// </summary>
+    public bool ProofEndsTheRun { get; init; } = true;
+
+    /// <summary>T8: a node that boots alone asks the floating addresses too.</summary>
+    public bool AsksFloatingAddresses { get; init; } = true;
+
+    /// <summary>T8: a proof does not replace the arbitrator while the other node may boot alone.</summary>
+    public bool ProofNeedsArbitrator { get; init; } = true;
 
     /// <summary>Rule 8 of docs/internals/postgres.md: the other node may have continued alone while the arbitrator did
     /// not answer this one.</summary>

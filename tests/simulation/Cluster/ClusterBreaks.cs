@@ -255,6 +255,32 @@ internal static class ClusterBreaks
             {
                 Behind = WorldRules.All with { Solo = SoloRules.All with { ProbeIsProven = false } },
             },
+            ["never-gives-up"] = Of(SoloRules.All with { GivesUp = false }, "pair-disk-hangs"),
+            ["never-gives-up-after-errors"] = Of(SoloRules.All with { GivesUp = false }, "pair-disk-fails"),
+            ["gives-up-to-a-paused-disk"] = Of(SoloRules.All with { PeerMustWrite = false }, "pair-disks-pause"),
+            ["gives-up-without-an-heir"] = Of(SoloRules.All with { NeedsAnHeir = false }, "pair-without-an-heir"),
+            ["continues-after-its-proof"] = Of(SoloRules.All with { ProofEndsTheRun = false }, "pair-proof-is-final"),
+            ["boots-beside-the-address"] = Of(SoloRules.All with { AsksFloatingAddresses = false }, "boots-alone"),
+            ["trusts-a-proof-across-a-boot"] = Of(
+                SoloRules.All with
+                {
+                    ProofNeedsArbitrator = false,
+                },
+                "boots-after-its-proof"
+            ),
+            ["bad-disk-costs-the-lease"] = Of(ProtocolRules.All with { BadDiskMayLag = false }, "disks-pause"),
+            ["bad-disk-ignores-orders"] = Of(
+                ProtocolRules.All with
+                {
+                    LagsOnlyWithoutOrders = false,
+                },
+                "order-to-a-hung-disk"
+            ),
+            ["disks-not-tested"] = new(WorldRules.All with { TestsDisks = false })
+            {
+                Story = "start-beside-a-hung-disk",
+            },
+            ["locked-out-by-a-clone"] = Of(ProtocolRules.All with { OutlivesClone = false }, "clone-has-gone"),
             ["watched-without-the-arbitrator"] = Of(SoloRules.All with { SilenceIsAGap = false }, "solo-both"),
             ["watched-across-a-restart"] = Of(SoloRules.All with { RestartIsAGap = false }, "solo-confirmed-late"),
             ["solo-follows-before-it-has-released"] = Of(

@@ -19,6 +19,7 @@ internal static class ClusterCommand
         --minutes: how long faults go on. --brief: a line for each violation, and no stop at the first.
         --pair: two nodes without a witness that may go on alone: three in four ask a gateway, the fourth has fence
         agents.
+        --boot-alone: such a pair with nothing but addresses, and with boot_alone = 1.
         --upgraded: every node begins with an earlier release, and is upgraded in the midst of the faults: with the
         previous one for odd seeds, databases and disks, otherwise with the first one.
         --recovered: a majority is lost for good, an operator has the rest continue, and the lost hosts return with
@@ -76,6 +77,9 @@ internal static class ClusterCommand
                     break;
                 case "--sick-disks":
                     options = options with { HasSickDisks = true };
+                    break;
+                case "--boot-alone":
+                    options = options with { BootsAlone = true };
                     break;
                 case "--words":
                     break;

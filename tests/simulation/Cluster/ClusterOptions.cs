@@ -35,6 +35,9 @@ internal sealed record ClusterOptions
     /// <summary>The cluster is a pair, and either node may continue alone.</summary>
     public bool IsPair { get; init; }
 
+    /// <summary>The cluster is a pair with nothing but addresses, and with <c>boot_alone</c>.</summary>
+    public bool BootsAlone { get; init; }
+
     /// <summary>Every node begins with an earlier release, and is upgraded while faults are injected.</summary>
     public bool IsUpgraded { get; init; }
 
@@ -77,7 +80,16 @@ internal sealed record ClusterOptions
         : HasDisk ? DiskStories.Of(seed, this)
         : HasDatabase ? DatabaseStories.Of(seed, this)
         : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
+        : BootsAlone ? Balancers(ClusterStory.Of(seed, Nodes, Faulty, isPair: true))
         : ClusterStory.Of(seed, Nodes, Faulty, IsPair, IsUpgraded);
+
+    /// <summary>Changed rows would be of other kinds than addresses.</summary>
+    private static ClusterStory Balancers(ClusterStory story) =>
+        story with
+        {
+            Shape = ClusterStory.Balancers,
+            Steps = [.. story.Steps.Select(s => s.Verb is "edit" or "change-row" ? s with { Verb = "reboot" } : s)],
+        };
 
     public bool MustSettle => Break is null;
 
@@ -86,7 +98,7 @@ internal sealed record ClusterOptions
         $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
         + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
         + $"{(HasDirectory ? " --directories" : "")}{(IsLasting ? " --lasting" : "")}"
-        + $"{(HasSickDisks ? " --sick-disks" : "")}"
+        + $"{(HasSickDisks ? " --sick-disks" : "")}{(BootsAlone ? " --boot-alone" : "")}"
         + $"{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
         + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
         + $"{(Break is null ? "" : $" --break {Break}")}";

@@ -59,6 +59,18 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
 
     public ClusterRun Run(bool mustSettle)
     {
+        if (RunSteps().Violation.Length > 0)
+            return this;
+        if (mustSettle)
+            Settle();
+        else
+            World.RunFor(CalmTime);
+        return this;
+    }
+
+    /// <summary>Runs until the last step has been taken.</summary>
+    public ClusterRun RunSteps()
+    {
         World.RunFor(World.HasData ? StartTime + DatabaseStartTime : StartTime);
         foreach (var step in story.Steps)
         {
@@ -67,10 +79,6 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
                 return this;
             FaultVerbs.Do(World, step);
         }
-        if (mustSettle)
-            Settle();
-        else
-            World.RunFor(CalmTime);
         return this;
     }
 

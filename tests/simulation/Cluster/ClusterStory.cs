@@ -34,6 +34,7 @@ internal sealed record ClusterStory(
         ["fenced"] = WorldCluster.Fenced,
         ["plain-witness"] = n => WorldCluster.WithArbitrator(WorldCluster.Witnessed(n)),
         ["plain-pair"] = n => WorldCluster.WithArbitrator(WorldCluster.Of(n)),
+        [Balancers] = WorldCluster.Balancers,
         ["fenced-pair"] = n => WorldCluster.Fenced(n) with { GoesAlone = false },
         ["cable-pair"] = n => WorldCluster.WithCable(WorldCluster.WithArbitrator(WorldCluster.Of(n))),
         ["plain-database-witness"] = n => DatabaseCluster.Of(n, hasWitness: true),
@@ -43,6 +44,9 @@ internal sealed record ClusterStory(
         ["plain-disk-witness"] = n => DiskCluster.Of(n),
         ["plain-disk-pair"] = n => WorldCluster.WithArbitrator(DiskCluster.Of(n)),
     };
+
+    /// <summary>Two nodes with <c>boot_alone</c>.</summary>
+    public const string Balancers = "balancer-pair";
 
     /// <summary>A cluster with a replicated database. The seed determines everything else.</summary>
     public const string Database = "database";

@@ -34,6 +34,7 @@ internal static class FaultVerbs
             ["slow-boot"] = (10, 6000, (_, h, s) => h.BootTime = s.Duration),
             ["shutdown"] = (20, 3000, (_, h, s) => h.Shutdown(s.Duration)),
             ["shutdown-all"] = (5, 3000, ShutdownAll),
+            ["clone"] = (0, 9000, (_, h, s) => h.Clone.Boot(h, s.Duration)),
             ["unplug"] = (0, 20000, (_, h, s) => h.Unplug(s.Duration)),
             ["ail"] = (0, 20000, (_, h, s) => h.Ail(s.Duration)),
             ["fail-fencing"] = (15, 6000, (w, _, s) => w.FenceFailsUntil = w.Now + s.Duration),
@@ -59,6 +60,7 @@ internal static class FaultVerbs
             ["mute"] = (0, 9000, (w, _, s) => w.Network.Mute(s.Duration)),
             ["no-probes"] = (0, 60000, (w, h, s) => w.Network.RefuseProbes(h.Id, s.Duration)),
             ["confirm-peer-down"] = (0, 1, (w, h, s) => h.ConfirmDown(s.Others[0])),
+            ["await-proof"] = (0, 1, (w, h, s) => w.RunUntil(() => w.Network.HasSentWord(h.Id), s.Duration)),
             ["late-word"] = (0, 1, (w, h, _) => w.Network.RepeatWord(h.Id)),
             ["witness"] = (0, 1, (w, _, s) =>
                 Ask(w, WorldCluster.Configure(s.Number == 0 ? WorldCluster.WithoutWitness(w.Definition) : w.Definition))

@@ -284,14 +284,15 @@ internal sealed class World
     public WorldLog LogOf(Generation generation) => _logs.First(l => l.Generation == generation);
 
     /// <summary>Begins a generation. T6: a node whose daemon started after a newer generation had begun must not ignore
-    /// that generation, unless it was alone before.</summary>
+    /// that generation, unless it was alone before, or may boot alone (T8).</summary>
     public WorldLog Begin(WorldHost owner, Generation generation, Func<ClusterState, ClusterState> first)
     {
         var before = HasData && LosesMajority ? owner.StateOnDisk : owner.Log.State;
         var log = new WorldLog(this, owner.Log, owner, generation, Rules.FirstState(before, first(before)));
         Say($"{owner.Id} begins generation {generation}");
         var wasAlone = owner.Log.State.Voters.SetEquals([owner.Id]);
-        if (Log != owner.Log && owner.StartedAt > Log.OpenedAt && !owner.IsConfirmed && !wasAlone)
+        var mayBeOld = owner.IsConfirmed || wasAlone || before.Definition is { BootsAlone: true };
+        if (Log != owner.Log && owner.StartedAt > Log.OpenedAt && !mayBeOld)
             Fail($"{owner.Id} began after {Log.Generation}, and goes on alone with what was before that");
         if (Log != owner.Log && Log.Generation.Owner != owner.Id && owner.ClaimsWholeWatch)
             Fail($"{owner.Id} has watched the other node without a gap, which yet began {Log.Generation}");

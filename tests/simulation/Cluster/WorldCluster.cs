@@ -144,6 +144,14 @@ internal static class WorldCluster
             ArbitrationAddresses = ["10.0.0.254"],
         };
 
+    /// <summary>A pair of load balancers: nothing but addresses, and either node may boot alone.</summary>
+    public static ClusterDefinition Balancers(int nodes)
+    {
+        var plain = WithArbitrator(Of(nodes));
+        var others = plain.Resources.Where(r => r is not IpAddressDefinition).Select(r => r.Id);
+        return others.Aggregate(plain, Without) with { BootsAlone = true };
+    }
+
     /// <summary>Keep-alives use only a cable between the nodes.</summary>
     public static ClusterDefinition WithCable(ClusterDefinition definition) =>
         definition with

@@ -29,6 +29,8 @@ internal sealed class WorldNetwork(World world)
             _wire.Enqueue((word.To, word, world.Hosts[from].Key), (world.Now, _order++));
     }
 
+    public bool HasSentWord(NodeId from) => _words.ContainsKey(from);
+
     /// <param name="key">Number of the auth key with which the message is signed; null: the sender's current
     /// key.</param>
     public void Send(NodeId from, NodeId to, Message message, int? key = null)
@@ -80,12 +82,13 @@ internal sealed class WorldNetwork(World world)
     public bool ReachesByService(NodeId node, NodeId other) =>
         Answers(other)
         && (world.Rules.AnswersForCable || !world.HasOnlyCable)
-        && HasServiceOut(node)
-        && HasServiceIn(other)
-        && HasServiceOut(other)
-        && HasServiceIn(node)
+        && SharesService(node, other)
         && Passes()
         && Passes();
+
+    /// <summary>Whether packets pass both ways over the service network, as those of clients do.</summary>
+    public bool SharesService(NodeId node, NodeId other) =>
+        HasServiceOut(node) && HasServiceIn(other) && HasServiceOut(other) && HasServiceIn(node);
 
     /// <summary>Asks a host, which answers only if it runs the DataReel Cluster Manager. Uses no random numbers, so
     /// that runs of other clusters stay as they were.</summary>

@@ -74,6 +74,9 @@ internal sealed record WorldRules
     /// <summary>Off: a leader stays, although another voter hears more nodes.</summary>
     public bool YieldsLeadership { get; init; } = true;
 
+    /// <summary>Off: a disk that hangs is noticed only by what needs it.</summary>
+    public bool TestsDisks { get; init; } = true;
+
     /// <summary>O16. Off: the resources of a killed or frozen daemon keep running.</summary>
     public bool HasGuard { get; init; } = true;
 

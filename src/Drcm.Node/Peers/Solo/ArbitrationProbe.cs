@@ -77,7 +77,7 @@ internal sealed class ArbitrationProbe : IDisposable
 
     private SampleAnswer Ask(IPAddress[] arbitrators, SampleQuestion question, CancellationToken cancellationToken)
     {
-        IPAddress[] all = [.. arbitrators.Union(question.Peer)];
+        IPAddress[] all = [.. arbitrators.Union(question.Peer).Union(question.Floating)];
         var routes = all.ToDictionary(a => a, FoundRoute.Of);
         var sum = new SampleSum(question, arbitrators, routes);
         var echoes = all.Select(a => a.AddressFamily).Distinct().Select(EchoSocket.Open).OfType<EchoSocket>().ToArray();
@@ -87,7 +87,10 @@ internal sealed class ArbitrationProbe : IDisposable
             foreach (var (address, route) in routes)
             {
                 Array.Find(echoes, e => e.Family == address.AddressFamily)?.Ask(address);
-                if (route is { } way && (IsV4(address) || question.Peer.Contains(address)))
+                if (
+                    route is { } way
+                    && (IsV4(address) || !arbitrators.Contains(address) || question.Peer.Contains(address))
+                )
                     _neighbours.Ask(address, way);
             }
             AskOnTheWay(arbitrators, routes, question);

@@ -19,4 +19,12 @@ internal sealed record SampleQuestion(
     /// <summary>Floating addresses that the other node holds according to the log. If one of them answers, that node
     /// still has it.</summary>
     public ImmutableArray<IPAddress> Held { get; init; } = [];
+
+    /// <summary>Floating addresses that this host does not have, each asked on its own network. If one of them answers,
+    /// the other node has it (T8).</summary>
+    public ImmutableArray<IPAddress> Floating { get; init; } = [];
+
+    /// <summary>Most <see cref="Floating"/> addresses: all questions have to leave within a part of the timeout.
+    /// </summary>
+    public const int FloatingMax = 16;
 }

@@ -30,7 +30,7 @@ internal sealed class SampleSum(
             _peerOn.Add(link);
         Answer = new SampleAnswer(
             Answer.ArbitratorAnswered || arbitrators.Contains(address),
-            Answer.PeerAnswered || isPeer || question.Held.Contains(address),
+            Answer.PeerAnswered || isPeer || question.Held.Contains(address) || question.Floating.Contains(address),
             // The other node must have answered on the links of all arbitrators, because any of them may be the only
             // working link later.
             _ways.Length > 0

@@ -39,7 +39,7 @@ internal sealed class TimingHandler(NodeId self, NodeLoop loop, IPeerRequests pe
                 .Select(async n => (Node: n.Id.Value, Bytes: await FetchAsync(n.Id, cancellationToken)))
         );
         var today = TimeProvider.System.GetUtcNow();
-        return TimingAdvice.Of(
+        var advice = TimingAdvice.Of(
             seen.State,
             answers
                 .SelectMany(a => a.Bytes is [_, .. var lines] ? PauseHistory.Decode(lines, a.Node) : [])
@@ -48,6 +48,12 @@ internal sealed class TimingHandler(NodeId self, NodeLoop loop, IPeerRequests pe
             [.. answers.Where(a => a.Bytes is []).Select(a => a.Node)],
             isLonger: answers.All(a => a.Bytes is [1, ..])
         );
+        var disks =
+            from node in definition.Nodes
+            let flushes = seen.RecentReportOf(node.Id)?.Flushes
+            where flushes is not null
+            select SpoolDisk.Of(node.Id, flushes.Value);
+        return advice with { Disks = [.. disks] };
     }
 
     private async Task RecordAsync(CancellationToken cancellationToken)

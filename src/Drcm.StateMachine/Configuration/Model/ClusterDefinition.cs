@@ -36,6 +36,9 @@ public sealed record ClusterDefinition
     /// none</c>.</summary>
     public bool GoesAlone { get; init; } = true;
 
+    /// <summary><c>boot_alone</c>: a node of a pair may begin without the other one (T8).</summary>
+    public bool BootsAlone { get; init; }
+
     /// <summary>True for two voters without a witness that have an arbitrator or fence agents. One of the two may
     /// continue alone.</summary>
     public bool IsPair =>

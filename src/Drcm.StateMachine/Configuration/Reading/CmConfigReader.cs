@@ -130,6 +130,7 @@ public static class CmConfigReader
         DiagnosticBag bag
     )
     {
+        BootAloneCheck.Check(definition, sorted.Server);
         ReleaseCheck.Check(definition, sorted.Resources, bag);
         DiskCheck.Check(definition, sorted.Resources, bag);
         DatabaseCheck.Check(definition, sorted.Resources, options, bag);

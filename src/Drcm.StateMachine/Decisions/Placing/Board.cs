@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -40,7 +41,8 @@ internal sealed class Board
             _isReachable[i] =
                 known is not null
                 && CurrentReports.Of(view, known) is { IsFresh: true } heard
-                && heard.Report.Applied >= known.StartedAt;
+                && heard.Report.Applied >= known.StartedAt
+                && DiskOf(nodes[i].Id) < DiskPace.Stalled;
         }
         _state = state;
     }
@@ -134,6 +136,25 @@ internal sealed class Board
         return !_checks.AreNone && HasWorseChecks(node, topology) ? Fitness.WorseChecks : Fitness.Fit;
     }
 
+    /// <summary>Whether the node could run the slot after a failover, whatever its links and checks are.</summary>
+    public bool CouldRun(NodeId node, SlotTopology topology) =>
+        CandidateOf(topology, node) is >= 0 and var place
+        && _state.Slots.TryGetValue(topology.Id, out var slot)
+        && WithoutLinks(place, topology, slot) == Fitness.Fit;
+
+    /// <summary>A node starts a slot only after it has stored the assignment, so it needs its disk for that.</summary>
+    public DiskPace DiskOf(NodeId node) =>
+        _view.Reports.GetValueOrDefault(node) is { IsFresh: true, Report.Flushes.Pace: var pace } ? pace : default;
+
+    /// <summary>What is wrong with the node's disk, as a clause; null: nothing.</summary>
+    public string? DiskClause(NodeId node) =>
+        DiskOf(node) switch
+        {
+            DiskPace.Good => null,
+            DiskPace.Slow => $"the disk of {node} is slow",
+            DiskPace.Stalled or DiskPace.Hanging => $"the disk of {node} does not answer",
+        };
+
     /// <summary>Why the node cannot take this one slot; null: it can. See also <see cref="WhyAny"/>.</summary>
     public Obstacle? Why(int node, SlotTopology topology, SlotState slot)
     {
@@ -183,8 +204,8 @@ internal sealed class Board
     }
 
     /// <summary>Whether the node is fit for everything that runs together with the slot.</summary>
-    /// <param name="isReady">The node must also be reachable for the leader, and may mount the file systems: running
-    /// slots are given up only for such a node.</param>
+    /// <param name="isReady">The node must also be reachable for the leader, have a disk that answers, and may mount
+    /// the file systems: running slots are given up only for such a node.</param>
     public bool CanTakeAll(int node, Unit unit, bool isReady)
     {
         foreach (var member in unit.Members)

@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -61,6 +62,8 @@ internal sealed record FailbackVerdict(
             return new FailbackVerdict(null, Apart: other);
         if (board.Replicas.HoldsFailback(running) is { } held)
             return held;
+        if (board.DiskOf(home) > DiskPace.Good)
+            return new FailbackVerdict(Cause: null, Awaited: $"the disk of {home} is fast again");
         if (NotYetRunning(state, running) is { } used)
             return new FailbackVerdict(Cause: null, Awaited: $"{used} runs on {home}");
         // While the log makes it a member, nothing can be committed for a moment. The slots would run nowhere.

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Placing;
@@ -25,7 +26,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 ? new Placed(wanted, Cause: new Cause(CauseCode.Operator, owner, wanted))
                 : new Placed(
                     owner,
-                    $": {Hindrance(running) ?? $"{wanted}, where an operator wants {running.Them}, is not reachable"}"
+                    $": {Hindrance(running) ?? NotReady(running, wanted)}"
                         + $"; drcm resource move {ShellWords.Quoted(running.Names[0])} cancels that"
                 );
         }
@@ -44,6 +45,10 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         var failback = FailbackVerdict.Of(State, View, Board, running);
         return new Placed(failback.Cause is null ? owner : running.Home, failback.WhyNot(running), failback.Cause);
     }
+
+    private string NotReady(Running running, NodeId wanted) =>
+        $"{wanted}, where an operator wants {running.Them}, "
+        + (Board.DiskOf(wanted) >= DiskPace.Stalled ? "has a disk that does not answer" : "is not reachable");
 
     /// <summary>Where a slot should start that runs nowhere.</summary>
     public Placed OfFree(SlotTopology topology, SlotState slot)
@@ -140,10 +145,19 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             : new Placed(null, WhyNobody(topology, slot));
     }
 
+    /// <summary>The candidates in their order, but those with a slow or hanging disk last.</summary>
+    private ImmutableArray<int> Ranked(SlotTopology topology, SlotState? slot)
+    {
+        var (board, ranked) = (Board, InOrder(topology, slot));
+        return ranked.All(c => board.DiskOf(board.Id(c)) == DiskPace.Good)
+            ? ranked
+            : [.. ranked.OrderBy(c => board.DiskOf(board.Id(c)))];
+    }
+
     /// <summary>The home node, then the backups that <c>nodes=</c> names, then those at the site of the last owner,
     /// then the others. A silent backup at that site comes last: the hosts of a lost site are not all declared down at
     /// the same moment.</summary>
-    private ImmutableArray<int> Ranked(SlotTopology topology, SlotState? slot)
+    private ImmutableArray<int> InOrder(SlotTopology topology, SlotState? slot)
     {
         var site = slot?.Owner is { } owner ? Topology.Of(State.Definition!).Sites.Of(owner) : slot?.LastSite;
         if (string.IsNullOrEmpty(site))
@@ -175,7 +189,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         if (chosen == slot.Id.Home)
             return Sentences.GoesHome(slot.Id);
         var (state, board) = (State, Board);
-        var ranked = Ranked(topology, slot);
+        var ranked = InOrder(topology, slot);
         var passed = ranked
             .TakeWhile(c => board.Id(c) != chosen)
             .Select(c =>
@@ -183,7 +197,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 ?? (
                     Apart.Beside(state, slot.Id, board.Id(c)) is { } other
                         ? $"{board.Id(c)} runs {other}, which it avoids"
-                        : null
+                        : board.DiskClause(board.Id(c))
                 )
             )
             .ToArray();

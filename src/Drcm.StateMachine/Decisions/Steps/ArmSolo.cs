@@ -22,9 +22,9 @@ internal static class ArmSolo
                                 + $"the other node is switched off, confirmed by {gone.By}",
                             EventLimits.ReasonCharsMax
                         )
-                    : Pairs.IgnoresGateways(plan.State)
+                    : view.HasProof || Pairs.IgnoresGateways(plan.State)
                         ? $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
-                            + "it had proof that the other node holds nothing exclusive"
+                            + "it had proof that the other node has given its resources up"
                     : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
                         + $"it reached {plan.State.Definition!.ArbitratorWords}, "
                         + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and "

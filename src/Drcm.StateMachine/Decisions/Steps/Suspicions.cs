@@ -50,7 +50,7 @@ internal static class Suspicions
 
     /// <summary>A node that cannot write its log is expired although its keep-alives arrive (O7).</summary>
     private static string WhyExpired(LeaderView view, NodeState node, TimeSpan time) =>
-        CurrentReports.Of(view, node) is { IsFresh: true, Report.Trouble: not "" and var trouble }
+        CurrentReports.Of(view, node) is { IsFresh: true, Report: var report } && report.AnyTrouble is { } trouble
             ? $"did not acknowledge it for {Words.Seconds(time)}, and it reports trouble ({Words.Clip(trouble)})"
             : $"lost contact with it for {Words.Seconds(time)}";
 

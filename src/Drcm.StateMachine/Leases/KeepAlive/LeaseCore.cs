@@ -21,6 +21,7 @@ public class LeaseCore
     private readonly OwnMessages _messages;
     private readonly Rounds _rounds;
     private readonly Discarding _discarding;
+    private readonly TwoDaemons _twoDaemons;
     private TimeSpan _lastTick;
     private bool _isTickDue;
 
@@ -42,6 +43,7 @@ public class LeaseCore
         _messages = new OwnMessages(view, voter);
         _rounds = new Rounds(view, voter, _messages, now, NoticeRenewal);
         _discarding = new Discarding(view, lease, _messages);
+        _twoDaemons = new TwoDaemons(view, _messages);
         Pauses = new PauseMeter(view);
         _lastTick = now;
     }
@@ -123,11 +125,12 @@ public class LeaseCore
     /// <summary>Rejects replays and messages of earlier runs (O4, O9).</summary>
     private bool Admit(TimeSpan now, Peer peer, Message m, LeaseOutputs o)
     {
-        var oldest = View.State.Nodes.GetValueOrDefault(peer.Id)?.Incarnation ?? default;
-        if (m.FromIncarnation < peer.Incarnation || m.FromIncarnation < oldest || m.FromIncarnation.Value <= 0)
+        var logged = View.State.Nodes.GetValueOrDefault(peer.Id)?.Incarnation ?? default;
+        var newest = logged > peer.Incarnation ? logged : peer.Incarnation;
+        if (m.FromIncarnation < newest || m.FromIncarnation.Value <= 0)
         {
             Counters.StaleIncarnation++;
-            NoticeTwoDaemons(now, peer, m, o);
+            _twoDaemons.HearEarlier(now, peer, m, newest, o);
             return false;
         }
         if (m.FromIncarnation != peer.Incarnation)
@@ -135,42 +138,13 @@ public class LeaseCore
             peer.Meet(now, m.FromIncarnation);
             Pauses.Meet(now);
         }
-        if (peer.Window.TryAdmit(m.Sequence))
-            return true;
-        Counters.Replayed++;
-        return false;
-    }
-
-    /// <summary>Logs that two daemons run as one node (O12): an older run is still alive, long after a newer one from
-    /// another boot has appeared. Its messages are ignored, and an operator has to end one of the two. Its echo and
-    /// sequence number show that it is not a replay.</summary>
-    private void NoticeTwoDaemons(TimeSpan now, Peer peer, Message m, LeaseOutputs o)
-    {
-        if (
-            m is not KeepAliveMessage alive
-            || peer.Former is not var (incarnation, window, boot, endedAt)
-            || peer.IsTwiceNoted
-        )
-            return;
-        if (
-            m.FromIncarnation != incarnation
-            || m.ToIncarnation != View.Node.Incarnation
-            || now - endedAt < View.Timing.DeadAfter
-        )
-            return;
-        if (peer.Report?.BootId == boot || !window.TryAdmit(m.Sequence))
-            return;
-        peer.IsTwiceNoted = true;
-        Counters.TwoDaemons++;
-        var spool =
-            alive.Report.Identity.Length > 0 && alive.Report.Identity == peer.Report?.Identity
-                ? "one spool, copied"
-                : "two spools";
-        o.Note(
-            $"two daemons run as {peer.Id} at once ({spool}): incarnation {incarnation} of boot {boot} is refused, "
-                + $"incarnation {peer.Incarnation} of boot "
-                + $"{peer.Report?.BootId} counts; end one of them"
-        );
+        if (!peer.Window.TryAdmit(m.Sequence))
+        {
+            Counters.Replayed++;
+            return false;
+        }
+        peer.AdmittedAt = now;
+        return true;
     }
 
     private void ReceiveKeepAlive(TimeSpan now, Peer peer, KeepAliveMessage m, LeaseOutputs o)
@@ -229,6 +203,8 @@ public class LeaseCore
             Counters.StaleIncarnation++;
             return;
         }
+        if (answer.Outlived > View.Node.Incarnation)
+            Outlived = answer.Outlived;
         if (answer.IsDiscarded)
             _discarding.Heed(answer, o);
         var isRightless = answer.Kind is AnswerKind.Introduced or AnswerKind.Follows;
@@ -271,13 +247,39 @@ public class LeaseCore
     /// <summary>Handles the report in a witness's answer like a keep-alive that needs no acknowledgement.</summary>
     private void HearWitness(TimeSpan now, Peer peer, AnswerMessage m, NodeReport report, LeaseOutputs o)
     {
+        HearReport(now, peer, m, report);
+        if (View.IsVoter && !View.Promises.IsSuspended)
+            _voter.Hear(now, peer, report, o);
+    }
+
+    private void HearReport(TimeSpan now, Peer peer, AnswerMessage m, NodeReport report) =>
         peer.Hear(
             now,
             new KeepAliveMessage(m.From, m.FromIncarnation, m.To, m.ToIncarnation, m.Sequence, report),
             View.State.Version
         );
-        if (View.IsVoter && !View.Promises.IsSuspended)
-            _voter.Hear(now, peer, report, o);
+
+    /// <summary>The only answer of a node that has given up (T7). It is bound to the run and the generation of the
+    /// other node, which has begun any later generation from the log of both.</summary>
+    public AnswerMessage ProofFor(TimeSpan now, KeepAliveMessage m) =>
+        _messages.AnswerTo(m, AnswerKind.Released) with
+        {
+            Generation = m.Generation,
+            Report = _messages.NextReport(now) with { Expiries = [] },
+        };
+
+    /// <summary>Takes the report in such a proof: what has stopped, and why. Its sender heeds no answer, so it
+    /// counts as deaf, and its expiry stands. The proof is no sign of life for the rules of a pair either.</summary>
+    public void HearProof(TimeSpan now, AnswerMessage proof, LeaseOutputs o)
+    {
+        if (
+            proof.Report is { } report
+            && (proof.To, proof.ToIncarnation) == (View.Node.Self, View.Node.Incarnation)
+            && proof.Generation == View.Generation
+            && View.Peers.TryGetValue(proof.From, out var peer)
+            && Admit(now, peer, proof, o)
+        )
+            HearReport(now, peer, proof, report with { IsDeafToYou = true });
     }
 
     /// <summary>Whether the message belongs to this node's generation (T5).</summary>
@@ -353,6 +355,10 @@ public class LeaseCore
             peer.Forget(now);
         _rounds.HasNews = true;
     }
+
+    /// <summary>The run of a clone that has gone. Other nodes hear this one again only with a greater incarnation
+    /// (O12). Null: there is none.</summary>
+    public Incarnation? Outlived { get; private set; }
 
     public LeaseCounters Counters => View.Counters;
 

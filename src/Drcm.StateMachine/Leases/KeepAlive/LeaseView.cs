@@ -46,6 +46,8 @@ internal sealed class LeaseView
 
     public LeaseCounters Counters { get; } = new();
 
+    public FlushMeter Flushes { get; } = new();
+
     /// <summary>All known nodes, including this one: its own vote has the same conditions.</summary>
     public SortedDictionary<NodeId, Peer> Peers { get; } = [];
 

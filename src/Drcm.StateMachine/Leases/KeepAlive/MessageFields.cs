@@ -16,6 +16,9 @@ internal static class MessageFields
     /// <summary>The last Unix time that a date can hold: the end of the year 9999.</summary>
     private const long SecondsMax = 253_402_300_799;
 
+    /// <summary>Longer than any host runs, and far from an overflow.</summary>
+    private const long FlushTicksMax = TimeSpan.TicksPerDay * 100_000;
+
     public static Message Message(ref StoredFields f, Message? m)
     {
         var kind = f.Number(m is KeepAliveMessage ? KeepAliveKind : AnswerKindCode);
@@ -58,6 +61,7 @@ internal static class MessageFields
             Generation = Generation(ref f, m),
             Report = f.HasValue(answer?.Report is not null) ? f.Part(answer?.Report, Report) : null,
             IsDiscarded = f.HasMore(answer?.IsDiscarded == true) && f.Flag(answer?.IsDiscarded),
+            Outlived = f.HasValue(answer?.Outlived is not null) ? f.Run(answer?.Outlived) : null,
         };
     }
 
@@ -138,6 +142,8 @@ internal static class MessageFields
             Gateways = f.HasMore(r?.Gateways.Length > 0) ? f.Text(r?.Gateways) : "",
             Inherited = f.HasValue(r?.Inherited is not null) ? f.Number(r?.Inherited) : null,
             IsTroubleOver = f.HasMore(r?.IsTroubleOver == true) && f.Flag(r?.IsTroubleOver),
+            Flushes = f.HasValue(r?.Flushes is not null) ? f.Part(r?.Flushes ?? default, Flushes) : null,
+            CanGoAlone = f.HasMore(r?.CanGoAlone == true) && f.Flag(r?.CanGoAlone),
         };
 
     /// <summary>Cuts a longer release name of a later release: it is no reason to ignore the node.</summary>
@@ -177,6 +183,9 @@ internal static class MessageFields
             ChangedAt = f.Time(d?.ChangedAt),
             IsGuarded = f.HasMore(d?.IsGuarded == true) && f.Flag(d?.IsGuarded),
         };
+
+    private static FlushReport Flushes(ref StoredFields f, FlushReport r) =>
+        new(new(f.Natural(r.Usual.Ticks, FlushTicksMax)), new(f.Natural(r.Waiting.Ticks, FlushTicksMax)));
 
     private static Expiry Expiry(ref StoredFields f, Expiry e) =>
         new(f.Node(e.Node), f.Index(e.Round), f.Flag(e.IsHeard))

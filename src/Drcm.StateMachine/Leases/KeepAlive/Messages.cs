@@ -54,9 +54,13 @@ public sealed record AnswerMessage(
     /// permanently; the host may return with a new one.</summary>
     public bool IsDiscarded { get; init; }
 
-    /// <summary>Report of a witness, in place of a keep-alive of its own: a witness needs no lease, so nobody has to
-    /// answer it. Null: the sender sends keep-alives.</summary>
+    /// <summary>Report of a witness, or of a node that has given up (T7), in place of a keep-alive of its own: it needs
+    /// no lease, so nobody has to answer it. Null: the sender sends keep-alives.</summary>
     public NodeReport? Report { get; init; }
+
+    /// <summary>The receiver is not heard because of this later run with a copy of its spool, which has fallen silent
+    /// (O12). Null: there is none.</summary>
+    public Incarnation? Outlived { get; init; }
 }
 
 public enum AnswerKind
@@ -86,7 +90,8 @@ public enum AnswerKind
     Follows,
 
     /// <summary>In a pair: the guard reports that its daemon is dead, and that this run holds nothing exclusive any
-    /// more (O16, T4). The daemon has signed the message beforehand.</summary>
+    /// more (O16, T4). The daemon has signed the message beforehand. A daemon that has given up sends it itself, with
+    /// its report (T7).</summary>
     Released,
 }
 
@@ -128,6 +133,21 @@ public sealed record NodeReport
 
     /// <summary>The disk works again, so <see cref="Trouble"/> ends by itself. Only the status uses it.</summary>
     public bool IsTroubleOver { get; init; }
+
+    /// <summary>Null below <see cref="FeatureLevel.Sixth"/>, and before the node's first test of its disk.</summary>
+    public FlushReport? Flushes { get; init; }
+
+    /// <summary><see cref="Trouble"/>, or else that the disk hangs, which moves nothing by itself; null: neither.
+    /// </summary>
+    public string? AnyTrouble =>
+        Flushes is { Pace: DiskPace.Hanging } hung && (Trouble.Length == 0 || IsTroubleOver)
+            ? $"the disk of its spool hangs: a flush has waited for {Words.Span(hung.Waiting)}"
+        : Trouble.Length > 0 ? Trouble
+        : null;
+
+    /// <summary>In a pair: the node has just shown that it can write, and would continue alone on the other node's
+    /// proof (T7).</summary>
+    public bool CanGoAlone { get; init; }
 
     /// <summary>The sender has received nothing from the receiver for D/2, so the receiver's answers do not
     /// arrive.</summary>

@@ -41,6 +41,7 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
             FormerStoodStillFor = view.Node.FormerStoodStillFor,
             Level = view.Node.Level,
             Clock = view.State.Level >= FeatureLevel.Third ? view.WallAtZero + now : null,
+            Flushes = view.State.Level >= FeatureLevel.Sixth ? view.Flushes.ReportAt(now) : null,
         };
 
     /// <summary>The report for the next message, with as many slots as a datagram holds.</summary>

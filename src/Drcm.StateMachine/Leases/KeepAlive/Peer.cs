@@ -63,6 +63,9 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     public TimeSpan? VoiceAt { get; set; }
 
+    /// <summary>When the newest message of its newest run arrived; at first, when this node learned of it.</summary>
+    public TimeSpan AdmittedAt { get; set; } = now;
+
     /// <summary>Start of the time in which silence of this peer counts. It moves after a pause of this node, because
     /// messages could not be read then.</summary>
     public TimeSpan ListensSince { get; private set; } = now;
@@ -160,6 +163,9 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     /// <summary>Counts the peer's silence from now.</summary>
     public void RestartCount(TimeSpan now) => LastAcknowledged = ListensSince = now;
+
+    /// <summary>Its lag counts from its next report on.</summary>
+    public void ExcuseLag() => BehindSince = null;
 
     private void WatchLag(TimeSpan now, NodeReport report, LogIndex ownVersion)
     {

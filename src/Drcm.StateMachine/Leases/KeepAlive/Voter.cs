@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
@@ -8,6 +10,9 @@ internal class Voter(LeaseView view)
     /// <summary>A: how long a node's log may stand still while it is behind this one's, in multiples of D
     /// (O7).</summary>
     private const int LagInDeadAfters = 2;
+
+    /// <summary>So many of its usual flushes come on top: an entry may wait behind others.</summary>
+    private const int LagInFlushes = 4;
 
     /// <summary>When the next silent node is to be expired.</summary>
     public TimeSpan NextExpiry
@@ -36,6 +41,8 @@ internal class Voter(LeaseView view)
         // only delay a takeover.
         if (report.IsDeafToYou)
             return AnswerKind.Withheld;
+        if (peer.BehindSince is not null && report.Flushes?.Pace > DiskPace.Good && MayLag(peer.Id, report))
+            peer.ExcuseLag();
         var kind = Judge(now, peer, report, o);
         if (kind == AnswerKind.Acknowledged)
             peer.Acknowledge(now, report, view.EpochOf(peer.Id));
@@ -186,7 +193,19 @@ internal class Voter(LeaseView view)
     }
 
     private protected bool IsLagging(TimeSpan now, Peer peer) =>
-        peer.BehindSince is { } since && now - since > view.Timing.DeadAfter * LagInDeadAfters;
+        peer.BehindSince is { } since && now - since > (view.Timing.DeadAfter * LagInDeadAfters) + FlushesOf(peer);
+
+    private static TimeSpan FlushesOf(Peer peer) =>
+        peer.Report?.Flushes is { Pace: DiskPace.Slow } slow ? slow.Usual * LagInFlushes : TimeSpan.Zero;
+
+    /// <summary>O7: whether the entries that a node with a bad disk cannot store ask nothing of it, so that it may keep
+    /// what it runs. Replicated data get orders that no slot shows, and need a disk anyway.</summary>
+    private protected virtual bool MayLag(NodeId id, NodeReport report) =>
+        view.State is { KeyRotation: null, InMaintenance: false, Maintained.IsEmpty: true } state
+        && state.Nodes.GetValueOrDefault(id) is { Standby: StandbyKind.None } node
+        && report is { Databases.IsEmpty: true, Disks.IsEmpty: true }
+        && report.Applied >= Later(Later(state.ConfiguredAt, node.StartedAt), Later(state.VotersAt, state.TimingAt))
+        && !state.NotAtRest.Any(slot => slot.Owner == id && slot.Phase != SlotPhase.Started);
 
     private void Expire(TimeSpan now, Peer peer, LeaseOutputs o)
     {

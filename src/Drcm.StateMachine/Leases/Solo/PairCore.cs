@@ -4,10 +4,10 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Leases.Solo;
 
-/// <summary>A pair without a witness, as one of the two nodes sees it (T1 to T6): the peer, confirmations that the peer
+/// <summary>A pair without a witness, as one of the two nodes sees it (T1 to T8): the peer, confirmations that the peer
 /// is off, the lease from samples, and whether this node may continue alone. In any other cluster there is no peer, and
 /// the lease comes from a majority. This class only decides; the node acts on it.</summary>
-internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
+internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo, GivingUp givingUp)
 {
     private ClusterState _state = ClusterState.Empty;
     private Incarnation _vouchedRun;
@@ -24,6 +24,11 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     public NodeId? Peer { get; private set; }
 
     public LeaseSource Source { get; private set; }
+
+    public GivingUp GivingUp => givingUp;
+
+    /// <summary>T8: this run has never worked with the peer, and the configuration lets it begin alone.</summary>
+    public bool BootsAlone => MayBootAlone && !_hasHeldMajority && !solo.HasTaken;
 
     /// <summary>Who last confirmed that the peer is off.</summary>
     public string ConfirmedBy { get; private set; } = "";
@@ -43,7 +48,9 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     public TimeSpan SampleInterval => solo.SampleInterval;
 
     /// <summary>End of this node's lease, from acknowledgements or from samples.</summary>
-    public TimeSpan? LeaseEnd =>
+    public TimeSpan? LeaseEnd => givingUp.HasBegun ? null : EndBySource;
+
+    private TimeSpan? EndBySource =>
         Source switch
         {
             LeaseSource.Majority => lease.LeaseEnd,
@@ -58,7 +65,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
         {
             var silence = lease.View.Timing.DeadAfter;
             var initDead = (_state.Definition ?? node.Definition).Timing.InitDead;
-            return _isColdStart && !_hasHeldMajority && !solo.IsConfirmed && initDead > silence ? initDead : silence;
+            var isFirst = _isColdStart || (BootsAlone && !IsLastAlive && !solo.IsReleased);
+            return isFirst && !_hasHeldMajority && !solo.IsConfirmed && initDead > silence ? initDead : silence;
         }
     }
 
@@ -68,14 +76,16 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     {
         get
         {
+            if (givingUp.HasBegun)
+                return SoloObstacle.GaveUp;
             var isLong = solo.Row >= RowNeeded;
             if (!isLong && solo.Obstacle == SoloObstacle.ArbitratorSilent && Pairs.IgnoresGateways(_state))
                 return SoloObstacle.NoSharedGateway;
             if (!isLong && solo.Obstacle != SoloObstacle.TooEarly)
                 return solo.Obstacle;
-            if (!IsLastAlive && !IsVouchedFor)
+            if (!IsLastAlive && !IsVouchedFor && !BootsAlone)
                 return SoloObstacle.NotTheLast;
-            if (!solo.IsProven && !IsVouchedFor)
+            if (!solo.IsProven && !IsVouchedFor && !BootsAlone)
                 return SoloObstacle.Unproven;
             if (!isLong)
                 return SoloObstacle.TooEarly;
@@ -102,7 +112,7 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// row of good samples (T3). Before the node continues alone, samples only allow it to keep resources
     /// (T2).</summary>
     public bool MayStart(TimeSpan now) =>
-        Source == LeaseSource.Solo ? solo.HasTaken && now < LeaseEnd : lease.HoldsLease(now);
+        !givingUp.HasBegun && (Source == LeaseSource.Solo ? solo.HasTaken && now < LeaseEnd : lease.HoldsLease(now));
 
     /// <summary>Both nodes vote, and the log has the peer as up.</summary>
     public bool IsTogether(TimeSpan now) => Source == LeaseSource.Pair && lease.HoldsLease(now) && IsPeerUp(_state);
@@ -116,6 +126,7 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
             return;
         solo.Follow(lease.View.Timing);
         solo.IsUnarbitrated = state.Definition is { GoesAlone: false };
+        solo.MayPeerBootAlone = MayBootAlone;
         Peer = Pairs.IsWanted(state)
             ? state
                 .Definition!.Nodes.Where(n => n.IsVoter && n.Id != node.Self)
@@ -156,6 +167,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     {
         if (Source == LeaseSource.Pair && lease.HoldsLease(now))
             _hasHeldMajority = true;
+        if (solo.HasTaken)
+            _isColdStart = false;
         if (IsTogether(now) || isPeerJoining)
             _watch.Begin(now);
         if (Source == LeaseSource.Solo && Peer is { } peer && lease.View.FollowedAt(peer) is { } at)
@@ -215,7 +228,7 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
             solo.Voice(now);
     }
 
-    /// <summary>Handles the report of a dead daemon's guard (T4).</summary>
+    /// <summary>Handles the proof of a dead daemon's guard, or of a daemon that has given up (T4, T7).</summary>
     /// <returns>True: the report counts, and was not known yet.</returns>
     public virtual bool HearGuard(AnswerMessage word)
     {
@@ -250,6 +263,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     {
         if (!solo.IsConfirmed)
             ConfirmedBy = "";
+        if (solo.IsReleased && !solo.IsConfirmed)
+            return $"{Peer} has given its resources up";
         var isUnasked = ConfirmedBy.Length > 0 || Pairs.IgnoresGateways(_state);
         return $"{Peer} sent and answered nothing for {solo.Row.TotalSeconds:0.0} "
             + $"s{(isUnasked ? "" : $" while {_state.Definition!.ArbitratorWords} did")}";
@@ -257,6 +272,10 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
 
     /// <summary>The new generation is on disk.</summary>
     public void Flushed(TimeSpan now) => solo.Flushed(now);
+
+    /// <summary>Without an arbitrator, <c>boot_alone</c> has no effect.</summary>
+    private bool MayBootAlone =>
+        _state.Definition is { BootsAlone: true, GoesAlone: true } && !Pairs.IgnoresGateways(_state);
 
     private TimeSpan NextSample => solo.NextSample(Source == LeaseSource.Solo);
 

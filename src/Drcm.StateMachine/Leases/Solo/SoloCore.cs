@@ -34,14 +34,18 @@ public class SoloCore
     /// since.</summary>
     public bool IsConfirmed { get; private set; }
 
-    /// <summary>T4: the guard of the peer's dead daemon reports that nothing exclusive is left there, and no message
-    /// has come from a daemon since. Its kernel may answer.</summary>
+    /// <summary>T4: the guard of the peer's dead daemon reports that nothing exclusive is left there, or the daemon has
+    /// given up (T7). No other message has come since. Its kernel may answer.</summary>
     public bool IsReleased { get; private set; }
 
     /// <summary>The pair has no arbitrator, so the peer can continue alone only after it has fenced this node. Once
     /// this node has taken over the peer's resources, the peer may boot and join, and the confirmation that it was off
     /// still counts.</summary>
     public bool IsUnarbitrated { get; set; }
+
+    /// <summary>T8: the peer may boot and begin alone without a message to this node, so its proof may be outdated. It
+    /// then replaces only the silence of its host, not the arbitrator.</summary>
+    public virtual bool MayPeerBootAlone { get; set; }
 
     /// <summary>T3 is fulfilled: the peer's resources may be started as long as the lease lasts.</summary>
     public bool HasTaken { get; private set; }
@@ -124,7 +128,7 @@ public class SoloCore
             IsProven = true;
         if (answer.PeerAnswered && !MayPeerBoot)
             IsConfirmed = false;
-        var isArbitrated = answer.ArbitratorAnswered || IsConfirmed || IsReleased;
+        var isArbitrated = answer.ArbitratorAnswered || IsConfirmed || (IsReleased && !MayPeerBootAlone);
         // The peer is silent if its keep-alive was due when the sample left, and is half an interval late by now.
         var interval = timing.KeepAliveInterval;
         var isHeard = _voiceAt is { } voice && (voice > sample.SentAt - interval || voice >= now - (interval * 1.5));

@@ -17,6 +17,7 @@ public enum SoloObstacle
     Leaving,
     Flushing,
     NoSharedGateway,
+    GaveUp,
 }
 
 /// <summary>Texts for the obstacles, each with what an operator can do about it.</summary>
@@ -48,6 +49,8 @@ internal static class SoloObstacles
             SoloObstacle.TooEarly => $"the other node has to be silent first for {StateMachine.Words.Seconds(needed)}",
             SoloObstacle.NotUp => "the log does not have this run of drcmd as up",
             SoloObstacle.Leaving => "it is handing over its own resources",
+            SoloObstacle.GaveUp =>
+                $"it has given up, because it could not write its spool; it joins {peer} again when its disk works",
             SoloObstacle.Flushing => "it is writing a promise to disk",
         };
 

@@ -207,7 +207,9 @@ internal sealed record IncidentRow(
                 Takeover,
                 n =>
                     new(
-                        "Bring the other node back: it copies the log and takes its resources home.",
+                        "Bring the other node back: it copies the log and takes its resources home. If it has crashed, "
+                            + $"{n.Subject} stops its exclusive resources whenever the tie-breaker does not answer; "
+                            + "drcm node confirm-down ends that, once you have seen that the host is off.",
                         ["drcm status", $"drcm why {n.Quoted}"]
                     ),
                 _ => new("both nodes vote again")

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -136,9 +137,9 @@ internal sealed class SlotVerdicts(
     /// <summary>Adds that the node is not reachable at this moment, because a running slot moves only to a reachable
     /// node.</summary>
     private string WhyNotYet(int candidate, string what) =>
-        facts.View is null || board.CanTakeAll(candidate, topology.Unit, isReady: true)
-            ? what
-            : $"{what} when it is reachable: it is not at this moment";
+        facts.View is null || board.CanTakeAll(candidate, topology.Unit, isReady: true) ? what
+        : board.DiskOf(board.Id(candidate)) >= DiskPace.Stalled ? $"{what} when its disk answers again"
+        : $"{what} when it is reachable: it is not at this moment";
 
     private (string Rule, string Sentence) Order(NodeId node, int place)
     {

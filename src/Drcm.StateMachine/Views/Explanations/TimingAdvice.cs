@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Status;
@@ -21,6 +22,13 @@ public sealed record TimingAdvice(
     string Advice
 )
 {
+    /// <summary>The disk of each node that reports on it, as it is now.</summary>
+    public ImmutableArray<SpoolDisk> Disks
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
+
     private const int PausesShown = 5;
 
     /// <summary>A shorter D is advised only after this many days, which cover weekly backups.</summary>
@@ -123,6 +131,21 @@ public sealed record TimingAdvice(
                     : Outage
             );
     }
+}
+
+/// <summary>The disk of a node's spool.</summary>
+/// <param name="FlushMs">The usual time of a flush.</param>
+/// <param name="WaitingMs">The age of a flush that has not ended; 0: there is none.</param>
+public sealed record SpoolDisk(string Node, double FlushMs, double WaitingMs, bool IsSlow, bool IsHanging)
+{
+    public static SpoolDisk Of(NodeId node, FlushReport report) =>
+        new(
+            node.Value,
+            Math.Round(report.Usual.TotalMilliseconds, 1),
+            Math.Round(report.Waiting.TotalMilliseconds),
+            report.Pace == DiskPace.Slow,
+            report.Pace == DiskPace.Hanging
+        );
 }
 
 /// <summary>A timing, and what the measured pauses would have cost with it.</summary>

@@ -8,8 +8,10 @@ public static class ForecastDoubts
     /// <returns>Clauses; none: the forecast can be relied on.</returns>
     public static ImmutableArray<string> Of(ClusterStatus status) =>
         status.Cluster.HasQuorum
-            ? [.. status.Nodes.Select(node => node.Doubt ?? StillVoting(status, node)).OfType<string>()]
+            ? [.. status.Nodes.Select(node => node.Doubt ?? StillVoting(status, node) ?? Slow(node)).OfType<string>()]
             : [$"{status.Cluster.Node} has no quorum"];
+
+    private static string? Slow(NodeLine node) => node.IsDiskSlow ? $"the disk of {node.Name} is slow" : null;
 
     private static string? StillVoting(ClusterStatus status, NodeLine node) =>
         node is { IsVoter: true, IsUp: false, Standby: not StandbyKind.Shutdown }

@@ -100,6 +100,18 @@ public sealed record NodeLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTroubleOver { get; init; }
 
+    /// <summary>How long a flush of its spool's disk usually takes, in milliseconds; null: not reported.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? FlushMs { get; init; }
+
+    /// <summary>True if that is so long that the node is the last choice for a start.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDiskSlow { get; init; }
+
+    /// <summary>True if a flush has not ended for several seconds. <see cref="Trouble"/> says so too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDiskHanging { get; init; }
+
     /// <summary>The voters that no longer renew the node's lease, although it is up in the log.</summary>
     public ImmutableArray<string> ExpiredBy
     {

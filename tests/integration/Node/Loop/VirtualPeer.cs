@@ -85,6 +85,8 @@ internal sealed class VirtualPeer(
 
     public void TakeOver(PromiseTable promises) => throw new NotSupportedException();
 
+    public void Restart(Incarnation after) => throw new NotSupportedException();
+
     public void AskOriginal(NodeId node) { }
 
     public void LeaseMoved(TimeSpan? leaseEnd) { }

@@ -275,6 +275,7 @@ public sealed class MessageCodecTests
             ? answer with
             {
                 IsDiscarded = true,
+                Outlived = new Incarnation(9),
                 Report = AnyReport(random, message.From, message.FromIncarnation, message.To),
             }
             : message;
@@ -399,6 +400,8 @@ public sealed class MessageCodecTests
             Gateways = AnyText(random, 15),
             Inherited = random.Chance(0.5) ? random.Below(9) : null,
             IsTroubleOver = random.Chance(0.5),
+            Flushes = random.Chance(0.5) ? new FlushReport(new(random.Below(9999)), new(random.Below(9999))) : null,
+            CanGoAlone = random.Chance(0.5),
             FormerStoodStillFor = new TimeSpan(random.Chance(0.5) ? AnyNumber(random) : 0),
             Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
             Disks =

@@ -132,6 +132,8 @@ internal sealed class ReplayedNode : INodeEffects
 
     void INodeEffects.TakeOver(PromiseTable promises) { }
 
+    void INodeEffects.Restart(Incarnation after) { }
+
     void INodeEffects.LeaseMoved(TimeSpan? leaseEnd) { }
 
     void INodeEffects.GiveOrder(GuardOrder order) { }

@@ -12,6 +12,9 @@ internal sealed class WorldDisk(SplitMix64 random)
     private TimeSpan _pausedUntil;
     private (TimeSpan Until, TimeSpan Flush) _slow;
     private (TimeSpan Until, TimeSpan Flush) _slowPromises;
+    private FlushTest? _test;
+    private TimeSpan _testEndsAt;
+    private TimeSpan? _slowTestAt;
 
     public bool IsWriting => _writes.Count > 0;
 
@@ -31,6 +34,9 @@ internal sealed class WorldDisk(SplitMix64 random)
 
     public TimeSpan PromiseTime(TimeSpan now) =>
         FlushTime(now) + (now < _slowPromises.Until ? _slowPromises.Flush : TimeSpan.Zero);
+
+    /// <summary>Its node may still report it as slow or stalled.</summary>
+    public bool WasSlowLately(TimeSpan now) => now - _slowTestAt < FlushTest.Pause * 5;
 
     public void Fill(TimeSpan until) => _fullUntil = until;
 
@@ -52,6 +58,25 @@ internal sealed class WorldDisk(SplitMix64 random)
     public void Write(TimeSpan now, long writeId, PromiseTable table) =>
         _writes.Enqueue((writeId, table, now + PromiseTime(now)));
 
+    /// <summary>The daemon's newest test of this disk. Its times are those of the host's clock.</summary>
+    public FlushTest Test(TimeSpan now, TimeSpan clock)
+    {
+        if (_test is not { } test || clock - test.EndedAt >= FlushTest.Pause)
+            (test, _testEndsAt) = (new FlushTest(clock), now + FlushTime(now));
+        if (test.EndedAt is null && now >= _testEndsAt && !IsPaused(now))
+        {
+            test = test with { EndedAt = clock, HasRoom = !Refuses(now) };
+            HasFailedTest = IsFailing(now);
+        }
+        if (test.EndedAt is null)
+            _slowTestAt = now;
+        // The daemon repeats a test that has failed, until one succeeds.
+        HasFailedTest &= IsFailing(now);
+        return (_test = test).Value;
+    }
+
+    public bool HasFailedTest { get; private set; }
+
     public void Forget() => _writes.Clear();
 
     /// <summary>The process ends, or the power fails. A sick disk may have stored a write that it has not confirmed.
@@ -62,6 +87,7 @@ internal sealed class WorldDisk(SplitMix64 random)
         var isSick = IsPaused(now) || FlushTime(now) > TimeSpan.Zero;
         var landed = isSick && _writes.TryPeek(out var write) && random.Chance(0.5) ? write.Table : null;
         Forget();
+        _test = null;
         return landed;
     }
 

@@ -49,8 +49,12 @@ internal sealed partial class WorldHost
     private string TroubleNow =>
         Trouble.Length > 0 ? Trouble
         : _world.Now < TroubledUntil ? "its run directory cannot be written: no space left"
-        : _disk.IsFull(_world.Now) ? "its log cannot be written: no space left"
-        : _disk.IsFailing(_world.Now) && (Applied < Log.Count || Log.Leader is null) ? "its log cannot be written: I/O"
+        : SpoolTrouble;
+
+    private string SpoolTrouble =>
+        _disk.IsFull(_world.Now) ? "its log cannot be written: no space left"
+        : _disk.HasFailedTest && _core?.State.Level >= FeatureLevel.Sixth ? "its disk cannot be written: I/O error"
+        : _disk.IsFailing(_world.Now) && Applied < Log.Count ? "its log cannot be written: I/O error"
         : "";
 
     public int Applied { get; private set; }

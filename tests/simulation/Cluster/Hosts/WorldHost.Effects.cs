@@ -21,6 +21,7 @@ internal sealed partial class WorldHost
         if (message is KeepAliveMessage { Report.Slots: var slots })
             _stopped.UnionWith(slots.Where(s => s.Phase == RunPhase.Stopped).Select(s => (s.Slot, s.Token)));
         _world.Network.Send(Id, to, message);
+        Clone.Imitate(message);
     }
 
     void INodeEffects.StorePromises(long writeId, PromiseTable table) => _disk.Write(_world.Now, writeId, table);

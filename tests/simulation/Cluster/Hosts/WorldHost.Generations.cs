@@ -1,4 +1,5 @@
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.Nodes;
@@ -12,6 +13,7 @@ internal sealed partial class WorldHost
     private readonly Queue<(TimeSpan At, long Id, SampleAnswer Answer)> _samples = new();
     private (TimeSpan At, PromiseTable Promises, Func<ClusterState, ClusterState> First)? _beginning;
     private PromiseTable? _takingOver;
+    private Incarnation _restartsAfter;
     private bool _hasBase;
     private AnswerMessage? _leftWord;
 
@@ -30,9 +32,16 @@ internal sealed partial class WorldHost
         var silence = _world.InForce.Timing.DeadAfter;
         var isThere = peer.IsOn && !peer.IsFrozen;
         var isOnTheWay = isThere && _world.Network.ReachesByService(Id, peer.Id);
+        var asked = _core.AddressesToAsk.ToHashSet();
+        var isTaken =
+            asked.Count > 0
+            && _world.Network.SharesService(Id, peer.Id)
+            && peer.Machine.Present.Values.Any(row =>
+                row is IpAddressDefinition ip && peer.IsActive(ip) && asked.Overlaps(ip.NormalAddresses)
+            );
         var answer = new SampleAnswer(
             _world.Network.ReachesGateway(Id),
-            isOnTheWay || (isThere && _world.Network.ReachesByCable(Id, peer.Id)),
+            isOnTheWay || (isThere && _world.Network.ReachesByCable(Id, peer.Id)) || isTaken,
             isOnTheWay
         );
         _samples.Enqueue((Clock + (silence / 15), id, answer));
@@ -46,6 +55,8 @@ internal sealed partial class WorldHost
         );
 
     void INodeEffects.TakeOver(PromiseTable promises) => _takingOver = promises;
+
+    void INodeEffects.Restart(Incarnation after) => _restartsAfter = after;
 
     /// <summary>The message that an earlier run left for the guard stays until this run has another one.</summary>
     private void LeaveWord()
@@ -70,6 +81,8 @@ internal sealed partial class WorldHost
             return;
         if (_takingOver is { } promises && !_disk.IsFailing(_world.Now))
             TakeOver(promises);
+        else if (_restartsAfter != default)
+            KillDaemon(RestartDelay());
         // Like the daemon, it waits for a promise that is being written.
         if (_core is null || _beginning is not { } beginning || _world.Now < beginning.At || _disk.IsWriting)
             return;

@@ -17,7 +17,9 @@ internal sealed partial class WorldHost
     /// <summary>The host reports that it should not run the resource: clients could not reach it lately, or a former
     /// copy still runs.</summary>
     public bool IsHinderedFrom(ResourceId resource) =>
-        (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled)) || Machine.HasLeftover(resource);
+        (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled))
+        || Machine.HasLeftover(resource)
+        || _disk.WasSlowLately(_world.Now);
 
     private ImmutableArray<SeenLink> Links =>
         [

@@ -43,6 +43,7 @@ internal sealed partial class WorldHost : INodeEffects
         Machine = new WorldMachine(world, this);
         _guard = new WorldGuard(world, this);
         Original = new WorldOriginal(world, this);
+        Clone = new WorldClone(world);
     }
 
     public NodeId Id { get; }
@@ -50,6 +51,8 @@ internal sealed partial class WorldHost : INodeEffects
     public WorldMachine Machine { get; }
 
     public WorldOriginal Original { get; }
+
+    public WorldClone Clone { get; }
 
     /// <summary>Core of the daemon; null: the daemon does not run.</summary>
     public NodeCore? Core => _core;
@@ -59,6 +62,9 @@ internal sealed partial class WorldHost : INodeEffects
 
     /// <summary>World time of the daemon's start.</summary>
     public TimeSpan StartedAt { get; private set; }
+
+    /// <summary>When the daemon last ran. It may wake up, report and end within one step.</summary>
+    public TimeSpan RanAt { get; private set; }
 
     public WorldGuard Guard => _guard;
 
@@ -131,7 +137,8 @@ internal sealed partial class WorldHost : INodeEffects
         }
         if (RefusesItsLog())
             return;
-        Life++;
+        Life = Math.Max(Life, _restartsAfter.Value) + 1;
+        _restartsAfter = default;
         StartedAt = _world.Now;
         IsConfirmed = false;
         _restartAt = null;
@@ -321,6 +328,7 @@ internal sealed partial class WorldHost : INodeEffects
             NoteUnguarded();
             return;
         }
+        RanAt = _world.Now;
         while (_core is not null && _inbox.TryDequeue(out var next))
             next(_core);
         HearOfLeader();
@@ -335,8 +343,10 @@ internal sealed partial class WorldHost : INodeEffects
         ReadSamples();
         if (_core is null || Clock < _core.NextWake)
             return;
+        if (_world.Rules.TestsDisks)
+            _core.DiskTested(_disk.Test(_world.Now, Clock));
         _core.Tick(Clock);
-        _core?.Trouble(Clock, TroubleNow is [_, ..] trouble ? trouble : null);
+        _core?.Trouble(Clock, TroubleNow is [_, ..] trouble ? trouble : null, isOfSpool: SpoolTrouble.Length > 0);
         LeaveWord();
     }
 

@@ -44,6 +44,11 @@ internal static class StatementBreaks
                     }
                 )
             ),
+            ["healthy-with-a-hung-disk"] = (
+                "healthy",
+                "hung-disk-and-loss",
+                Nodes(node => node with { Trouble = null })
+            ),
             ["old-reports-are-current"] = ("current", "link-between-sites", Databases(AsCurrent)),
             ["metrics-of-old-reports"] = (
                 "metric",

@@ -15,7 +15,6 @@ internal sealed class WorldFacts(World world)
     private readonly Dictionary<(NodeId, ResourceId), TimeSpan> _served = [];
     private readonly Dictionary<(NodeId, NodeId), TimeSpan> _caughtUp = [];
     private readonly Dictionary<(NodeId, int Length), TimeSpan> _walEnds = [];
-    private readonly HashSet<NodeId> _withDaemon = [];
 
     /// <summary>For how long the daemon has not run.</summary>
     public TimeSpan AwayFor(NodeId node) => world.Now - _awake.GetValueOrDefault(node);
@@ -42,10 +41,7 @@ internal sealed class WorldFacts(World world)
     public void Record(WorldHost host)
     {
         (host.IsTakingPart ? _awake : _away)[host.Id] = world.Now;
-        if (host.HasDaemon)
-            _withDaemon.Add(host.Id);
-        // A daemon may wake up, report and leave within one step.
-        else if (_withDaemon.Remove(host.Id) && host.HasLeft)
+        if (host.RanAt == world.Now)
             _awake[host.Id] = world.Now;
         if (!host.IsTakingPart || !host.Disk.IsFull(world.Now))
             _writable[host.Id] = world.Now;

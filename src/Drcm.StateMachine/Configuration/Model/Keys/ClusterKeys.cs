@@ -6,6 +6,8 @@ internal static class ClusterKeys
 {
     public const string LinkCheck = "link_check";
 
+    public const string BootAlone = "boot_alone";
+
     /// <summary>Highest number of addresses. Each of them is queried every second.</summary>
     public const int LinkCheckMax = 32;
 
@@ -174,6 +176,18 @@ internal static class ClusterKeys
             Change = KeyChange.AtOnce,
             IsList = true,
         },
+        Key(
+            BootAlone,
+            KeyTypes.Flag,
+            false,
+            d => d.BootsAlone,
+            (d, value) => d with { BootsAlone = value },
+            "1: one of two nodes starts without the other after initdead, if the tie-breaker answers and no floating "
+                + "address does. Only for clusters that have nothing but addresses and checks (docs/two-nodes.md).",
+            "boot_alone = 0",
+            level: FeatureLevel.Sixth,
+            leftOut: "0"
+        ),
     ];
 
     /// <summary>A definition without values. Each key then sets its part.</summary>

@@ -1,4 +1,6 @@
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 
@@ -24,8 +26,8 @@ internal static class NodeLines
     private static NodeLine WithReports(NodeLine line, NodeSnapshot seen)
     {
         var id = new NodeId(line.Name);
-        if (seen.RecentReportOf(id) is { Trouble: not "" } report)
-            line = line with { Trouble = report.Trouble, IsTroubleOver = report.IsTroubleOver };
+        if (seen.RecentReportOf(id) is { } report)
+            line = WithDisk(line, report);
         if (line.Status != NodeStatus.Up)
             return line;
         var expiredBy = seen.State.Voters.Where(voter =>
@@ -36,6 +38,19 @@ internal static class NodeLines
         {
             SilentMs = seen.Silent.TryGetValue(id, out var silence) ? Milliseconds(silence) : null,
             ExpiredBy = [.. expiredBy.Select(voter => voter.Value)],
+        };
+    }
+
+    private static NodeLine WithDisk(NodeLine line, NodeReport report)
+    {
+        var isHanging = report.Flushes?.Pace == DiskPace.Hanging;
+        return line with
+        {
+            Trouble = report.AnyTrouble,
+            IsTroubleOver = report.IsTroubleOver && !isHanging,
+            FlushMs = report.Flushes?.Usual is { } usual ? Milliseconds(usual) : null,
+            IsDiskSlow = report.Flushes?.Pace == DiskPace.Slow,
+            IsDiskHanging = isHanging,
         };
     }
 

@@ -10,13 +10,13 @@ using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
 
-/// <summary>Findings about nodes: their release, whether they are up, their file and their vote.</summary>
+/// <summary>Findings about nodes: their release, whether they are up, their disk, their file and their vote.</summary>
 internal static class NodeFindings
 {
     public static IEnumerable<Finding> Of(ClusterStatus status)
     {
         var lost = status.Recovery?.Missing.Select(m => m.Node).ToHashSet() ?? [];
-        return [.. Releases(status), .. Presence(status, lost), .. Votes(status, lost)];
+        return [.. Releases(status), .. Presence(status, lost), .. Votes(status, lost), .. SlowDisks(status)];
     }
 
     private static IEnumerable<Finding> Releases(ClusterStatus status)
@@ -113,10 +113,12 @@ internal static class NodeFindings
                 continue;
             var isLogged = node.Standby == StandbyKind.Trouble;
             var what = node.Trouble is null ? node.Reason : $"{node.Name} has trouble of its own: {node.Trouble}";
-            var remedy = node.IsTroubleOver ? DiskRemedy(node) : "run drcm status there to see what to do";
-            yield return new(Degraded, "node-trouble", [node.Name], what, remedy)
+            yield return new(Degraded, "node-trouble", [node.Name], what, TroubleRemedy(status, node))
             {
-                Incidents = isLogged ? [Troubled(node)] : [],
+                Incidents =
+                    isLogged ? [Troubled(node)]
+                    : node.IsDiskHanging ? [Troubled(node) with { Since = null, Why = what }]
+                    : [],
             };
         }
         if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)
@@ -204,9 +206,34 @@ internal static class NodeFindings
     }
 
     public static string DiskRemedy(NodeLine? node) =>
-        node is { IsTroubleOver: true }
-            ? "its journal has the error, and the trouble ends by itself after that time"
-            : "free space on that disk or repair it";
+        node switch
+        {
+            { IsTroubleOver: true } => "its journal has the error, and the trouble ends by itself after that time",
+            { IsDiskHanging: true } => "repair that disk or its storage",
+            _ => "free space on that disk or repair it",
+        };
+
+    /// <summary>A pair commits nothing without both disks, and the node has not given up (T7).</summary>
+    private static string TroubleRemedy(ClusterStatus status, NodeLine node) =>
+        !node.IsTroubleOver
+        && status.Cluster is { HasQuorum: false, Pair: { IsAlone: false, MayGoAlone: true } }
+        && status.Nodes.Count(n => n.HasTrouble) == 1
+            ? $"{DiskRemedy(node)}. If {node.Name} is switched off, the other node continues alone"
+        : node.IsTroubleOver || node.IsDiskHanging ? DiskRemedy(node)
+        : "run drcm status there to see what to do";
+
+    /// <summary>A note, because a slow disk only makes a failover take longer.</summary>
+    private static IEnumerable<Finding> SlowDisks(ClusterStatus status) =>
+        from node in status.Nodes
+        where node is { IsDiskSlow: true, IsUp: true }
+        select new Finding(
+            Good,
+            "slow-disk",
+            [node.Name],
+            $"The disk of {node.Name} is slow: a flush takes {node.FlushMs:0} ms. A failover takes longer"
+                + (node.IsWitness ? "" : $", and {node.Name} is the last choice for a start"),
+            "look for what keeps the disk of its spool busy, or move the spool to a faster one"
+        );
 
     public static Incident Troubled(NodeLine node) =>
         new(IncidentKind.NodeTrouble, node.Name, node.Since, Sentences.Troubled(new NodeId(node.Name)), node.Reason);

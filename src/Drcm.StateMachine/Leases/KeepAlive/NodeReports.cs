@@ -1,11 +1,9 @@
-using Drcm.StateMachine.Leases.KeepAlive;
-
-namespace Drcm.StateMachine.Nodes;
+namespace Drcm.StateMachine.Leases.KeepAlive;
 
 /// <summary>Compares reports by content, because record equality compares their arrays by reference.</summary>
 internal static class NodeReports
 {
-    /// <summary>Compares everything except the expiries, which the lease core fills in.</summary>
+    /// <summary>Compares everything except the expiries and the times, which the lease core fills in.</summary>
     public static bool AreEqual(NodeReport a, NodeReport b) =>
         WithoutLists(a) == WithoutLists(b)
         && a.Slots.AsSpan().SequenceEqual(b.Slots.AsSpan())
@@ -42,6 +40,7 @@ internal static class NodeReports
             Mounts = [],
             Originals = [],
             Clock = null,
+            Flushes = null,
             Foreign = [],
             Triggers = [],
             Links = [],
