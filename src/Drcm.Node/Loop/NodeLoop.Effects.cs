@@ -80,10 +80,10 @@ internal sealed partial class NodeLoop : INodeEffects
         tell(write());
     }
 
-    void INodeEffects.Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
+    void INodeEffects.Propose(long id, LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
     {
         var batch = new EventBatch(_parts.Clock.Wall, actor, events);
-        EndIfItFails(AppendAsync(expectedVersion, EventCodec.Encode(batch)));
+        EndIfItFails(AppendAsync(id, expectedVersion, EventCodec.Encode(batch)));
     }
 
     void INodeEffects.ChangeMembers(LogStep step) => EndIfItFails(ChangeMembersAsync(step, _core.State.Definition));
@@ -293,7 +293,7 @@ internal sealed partial class NodeLoop : INodeEffects
     private ImmutableSortedSet<NodeId> MemberNames() =>
         [.. (_core.IsLeading ? _parts.Log.Members : _parts.Log.NewestMembers).Select(m => new NodeId(m.Name))];
 
-    private async Task AppendAsync(LogIndex expectedVersion, byte[] payload)
+    private async Task AppendAsync(long id, LogIndex expectedVersion, byte[] payload)
     {
         try
         {
@@ -307,11 +307,11 @@ internal sealed partial class NodeLoop : INodeEffects
                 AppendStatus.Unknown => ProposalFate.Unknown,
                 _ => throw new System.Diagnostics.UnreachableException(),
             };
-            Post(now => _core.ProposalEnded(now, fate, new LogIndex(outcome.Index)));
+            Post(now => _core.ProposalEnded(now, id, fate, new LogIndex(outcome.Index)));
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
-            Post(now => _core.ProposalEnded(now, ProposalFate.Unknown, LogIndex.None));
+            Post(now => _core.ProposalEnded(now, id, ProposalFate.Unknown, LogIndex.None));
         }
     }
 

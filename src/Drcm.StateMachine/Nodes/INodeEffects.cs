@@ -26,7 +26,7 @@ public interface INodeEffects : IReconcilerEffects
     void StorePromises(long writeId, PromiseTable table);
 
     /// <summary>Append to the log as its leader, then call <see cref="NodeCore.ProposalEnded"/> in any case.</summary>
-    void Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor);
+    void Propose(long id, LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor);
 
     /// <summary>Change the log's members as its leader, then call <see cref="NodeCore.MembersChanged"/> in any case.
     /// One at a time.</summary>

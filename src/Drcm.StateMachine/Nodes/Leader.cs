@@ -49,6 +49,7 @@ internal sealed class Leader(
     private TimeSpan _restsUntil;
     private TimeSpan _collectsUntil;
     private (LogIndex After, string Actor)? _proposal;
+    private long _proposals;
 
     /// <summary>What this leader's fence agents did, until it is in the log. Decided together with what follows from
     /// it, because each entry costs the takeover a write to the disks of a majority.</summary>
@@ -188,8 +189,11 @@ internal sealed class Leader(
         Members.Take(now, decision.LogStep);
     }
 
-    public void ProposalEnded(TimeSpan now, ProposalFate fate, LogIndex index)
+    public void ProposalEnded(TimeSpan now, long id, ProposalFate fate, LogIndex index)
     {
+        // On a slow disk, a proposal can outlast its timeout. Its result says nothing about the next one.
+        if (id != _proposals)
+            return;
         var isCommitted = fate == ProposalFate.Committed;
         if (isCommitted)
             _decidedAfter = index;
@@ -250,7 +254,7 @@ internal sealed class Leader(
         _waitsUntil = now + ProposalTimeout + (SlowestFlush(now) * FlushesOfProposal);
         _decidedAfter = LogIndex.None;
         _proposal = (_state.Version, actor);
-        effects.Propose(_state.Version, decision.Events, actor);
+        effects.Propose(++_proposals, _state.Version, decision.Events, actor);
         return true;
     }
 

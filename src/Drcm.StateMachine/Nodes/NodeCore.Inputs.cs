@@ -164,11 +164,11 @@ public partial class NodeCore
     public void Submit(TimeSpan now, long id, string actor, Command command) =>
         Take(now, () => _leader.Submit(id, actor, command));
 
-    /// <summary>Result of the newest <see cref="INodeEffects.Propose"/>.</summary>
+    /// <summary>Result of <see cref="INodeEffects.Propose"/>.</summary>
     /// <param name="fate">After any result except <see cref="ProposalFate.Committed"/>, the next decision finds out
     /// what is in force.</param>
-    public void ProposalEnded(TimeSpan now, ProposalFate fate, LogIndex index) =>
-        Take(now, () => _leader.ProposalEnded(now, fate, index));
+    public void ProposalEnded(TimeSpan now, long id, ProposalFate fate, LogIndex index) =>
+        Take(now, () => _leader.ProposalEnded(now, id, fate, index));
 
     /// <summary>The members of the log as this node's engine knows them. The leader's decisions need them,
     /// and so does a node of a pair that does not lead.</summary>

@@ -1,5 +1,7 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -54,6 +56,20 @@ public sealed class SickDiskStories
         Assert.Equal(HealthLevel.Good, health.Level);
         Assert.Equal(["n1"], Assert.Single(health.Findings, f => f.Code == "slow-disk").Subjects);
         Assert.All(world.Truth.Slots.Values.Where(s => s.Id.Home == N1), s => Assert.Equal(N1, s.Owner));
+    }
+
+    /// <summary>Each proposal outlasts its first timeout, so the results of earlier ones arrive meanwhile.</summary>
+    [Fact]
+    public void Command_LeaderHasBecomeSlow_GetsItsOwnResult()
+    {
+        var world = After("plain", 3, "+0 slow-flushes n1 n2,n3 2000", "+0 standby n3 - 1", "+12000 activate n3 - 1");
+        var leader = world.Hosts[world.Log.Leader!.Value];
+        leader.LastAnswer = null;
+
+        Assert.True(world.RunUntil(() => leader.LastAnswer is not null, TimeSpan.FromSeconds(20)));
+
+        Assert.Equal(CommandOutcome.Committed, leader.LastAnswer!.Value.Outcome);
+        Assert.Equal(StandbyKind.None, world.Truth.Nodes[new NodeId("n3")].Standby);
     }
 
     [Fact]

@@ -24,8 +24,7 @@ internal sealed class WorldLog
     private readonly List<(LogIndex Index, EventBatch Batch)> _entries = [];
     private readonly List<TimeSpan> _committedAt = [];
     private readonly List<ClusterState> _states = [];
-    private readonly List<(TimeSpan At, WorldHost From, long Life, LogIndex Expected, EventBatch Batch)> _proposals =
-    [];
+    private readonly List<Proposal> _proposals = [];
     private readonly List<(LogIndex Expected, EventBatch Batch)> _inherited = [];
     private readonly List<(TimeSpan At, WorldHost From, long Life, LogStep Step)> _changes = [];
     private readonly SortedList<NodeId, string> _members = [];
@@ -33,6 +32,15 @@ internal sealed class WorldLog
     private NodeId? _leader;
     private TimeSpan _electionAt = TimeSpan.FromMilliseconds(600);
     private long _lastIndex;
+
+    private sealed record Proposal(
+        TimeSpan At,
+        WorldHost From,
+        long Life,
+        long Id,
+        LogIndex Expected,
+        EventBatch Batch
+    );
 
     public WorldLog(World world) => _world = world;
 
@@ -81,9 +89,15 @@ internal sealed class WorldLog
 
     public ClusterState StateAt(int count) => _states[count - 1];
 
-    public void Propose(WorldHost from, LogIndex expected, ImmutableArray<ReasonedEvent> events, string actor) =>
+    public void Propose(
+        WorldHost from,
+        long id,
+        LogIndex expected,
+        ImmutableArray<ReasonedEvent> events,
+        string actor
+    ) =>
         _proposals.Add(
-            (
+            new(
                 _world.Now
                     + (_world.SiteDelay * 2)
                     + FlushTime(from)
@@ -94,6 +108,7 @@ internal sealed class WorldLog
                     ),
                 from,
                 from.Life,
+                id,
                 expected,
                 new EventBatch(DateTimeOffset.UnixEpoch + _world.Now, actor, events)
             )
@@ -179,7 +194,7 @@ internal sealed class WorldLog
             }
             var proposal = _proposals[i];
             _proposals.RemoveAt(i);
-            Settle(proposal.From, proposal.Life, proposal.Expected, proposal.Batch);
+            Settle(proposal);
         }
         for (var i = 0; i < _changes.Count; )
         {
@@ -311,8 +326,9 @@ internal sealed class WorldLog
         _world.Say($"{index} {EventNames.Of(@event)} forced");
     }
 
-    private void Settle(WorldHost from, long life, LogIndex expected, EventBatch batch)
+    private void Settle(Proposal proposal)
     {
+        var (_, from, life, id, expected, batch) = proposal;
         var isEffective = _leader == from.Id && CanLead(from) && expected == State.Version;
         if (isEffective)
             Commit(batch);
@@ -321,6 +337,7 @@ internal sealed class WorldLog
             _world.Say($"{from.Id} gets no answer to its proposal");
         else if (from.Life == life)
             from.ProposalEnded(
+                id,
                 isEffective ? ProposalFate.Committed : ProposalFate.WithoutEffect,
                 new LogIndex(_lastIndex)
             );

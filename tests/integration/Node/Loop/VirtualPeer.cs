@@ -40,12 +40,13 @@ internal sealed class VirtualPeer(
 
     public void StorePromises(long writeId, PromiseTable table) => Next(now => Core.PromiseStored(now, writeId));
 
-    public void Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
+    public void Propose(long id, LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
     {
         var index = append(expectedVersion, new EventBatch(time.Wall, actor, events));
         Next(now =>
             Core.ProposalEnded(
                 now,
+                id,
                 index is null ? ProposalFate.WithoutEffect : ProposalFate.Committed,
                 index ?? LogIndex.None
             )

@@ -107,8 +107,8 @@ internal sealed class ReplayedNode : INodeEffects
         _answers.Enqueue(() => _core.ActionDone(_now, new ActionResult(request.Id, outcome, "")));
     }
 
-    void INodeEffects.Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor) =>
-        _answers.Enqueue(() => _core.ProposalEnded(_now, ProposalFate.WithoutEffect, LogIndex.None));
+    void INodeEffects.Propose(long id, LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor) =>
+        _answers.Enqueue(() => _core.ProposalEnded(_now, id, ProposalFate.WithoutEffect, LogIndex.None));
 
     void INodeEffects.ChangeMembers(LogStep step) =>
         _answers.Enqueue(() => _core.MembersChanged(_now, "nobody is there"));

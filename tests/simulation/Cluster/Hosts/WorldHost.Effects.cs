@@ -26,8 +26,8 @@ internal sealed partial class WorldHost
 
     void INodeEffects.StorePromises(long writeId, PromiseTable table) => _disk.Write(_world.Now, writeId, table);
 
-    void INodeEffects.Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor) =>
-        Log.Propose(this, expectedVersion, events, actor);
+    void INodeEffects.Propose(long id, LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor) =>
+        Log.Propose(this, id, expectedVersion, events, actor);
 
     void INodeEffects.AskOriginal(NodeId node) => _world.Network.AskOriginal(Id, node);
 

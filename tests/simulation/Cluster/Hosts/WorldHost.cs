@@ -297,8 +297,8 @@ internal sealed partial class WorldHost : INodeEffects
             _core?.LeadershipChanged(Clock, _core.IsLeading, Log.Leader);
     }
 
-    public void ProposalEnded(ProposalFate fate, LogIndex index) =>
-        Tell(core => core.ProposalEnded(Clock, fate, index));
+    public void ProposalEnded(long id, ProposalFate fate, LogIndex index) =>
+        Tell(core => core.ProposalEnded(Clock, id, fate, index));
 
     public void ActionEnded(ActionResult result) => Tell(core => core.ActionDone(Clock, result));
 

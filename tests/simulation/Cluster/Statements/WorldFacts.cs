@@ -12,6 +12,7 @@ internal sealed class WorldFacts(World world)
     private readonly Dictionary<NodeId, TimeSpan> _away = [];
     private readonly Dictionary<NodeId, TimeSpan> _writable = [];
     private readonly Dictionary<NodeId, TimeSpan> _flushing = [];
+    private readonly Dictionary<NodeId, TimeSpan> _errorless = [];
     private readonly Dictionary<(NodeId, ResourceId), TimeSpan> _served = [];
     private readonly Dictionary<(NodeId, NodeId), TimeSpan> _caughtUp = [];
     private readonly Dictionary<(NodeId, int Length), TimeSpan> _walEnds = [];
@@ -27,7 +28,8 @@ internal sealed class WorldFacts(World world)
     public TimeSpan FullFor(NodeId node) => world.Now - _writable.GetValueOrDefault(node);
 
     /// <summary>For how long the disk of a daemon that runs has paused, or given errors.</summary>
-    public TimeSpan SickFor(NodeId node) => world.Now - _flushing.GetValueOrDefault(node);
+    public TimeSpan SickFor(NodeId node) =>
+        world.Now - TimeOrder.Earliest(_flushing.GetValueOrDefault(node), _errorless.GetValueOrDefault(node));
 
     public TimeSpan StoppedFor(NodeId node, ResourceId id) => world.Now - _served.GetValueOrDefault((node, id));
 
@@ -45,8 +47,10 @@ internal sealed class WorldFacts(World world)
             _awake[host.Id] = world.Now;
         if (!host.IsTakingPart || !host.Disk.IsFull(world.Now))
             _writable[host.Id] = world.Now;
-        if (!host.IsTakingPart || !(host.Disk.IsPaused(world.Now) || host.Disk.IsFailing(world.Now)))
+        if (!host.IsTakingPart || !host.Disk.IsPaused(world.Now))
             _flushing[host.Id] = world.Now;
+        if (!host.IsTakingPart || host.Disk.IsPaused(world.Now) || !host.Disk.IsFailing(world.Now))
+            _errorless[host.Id] = world.Now;
         if (!host.IsOn || host.IsFrozen)
             return;
         foreach (var row in host.Machine.Present.Values)
