@@ -120,6 +120,9 @@ public sealed class OwnHost
     /// host.</summary>
     public void ReadinessSeen(ImmutableArray<UnfitReport> unready) => _readiness.See(Clipped(unready));
 
+    /// <summary>All faults of the host that the daemon watches all the time.</summary>
+    public void FaultsSeen(ImmutableArray<UnfitReport> faults) => _readiness.Watched = Clipped(faults);
+
     /// <summary>The present state of this host's copies of replicated databases.</summary>
     /// <param name="unfit">Copies that cannot do what the log orders.</param>
     public void DatabasesSeen(ImmutableArray<ReplicaReport> databases, ImmutableArray<UnfitReport> unfit)

@@ -14,6 +14,9 @@ internal sealed class OwnReadiness
     /// <summary>Null until the daemon has looked for the first time.</summary>
     private ImmutableArray<UnfitReport>? _found;
 
+    /// <summary>What the daemon watches all the time.</summary>
+    public ImmutableArray<UnfitReport> Watched { get; set; } = [];
+
     public void See(ImmutableArray<UnfitReport> found) => _found = found;
 
     /// <summary>The findings for the next keep-alive. Only one that the log lacks has its reason with it: a keep-alive
@@ -24,10 +27,11 @@ internal sealed class OwnReadiness
     public IEnumerable<UnfitReport> Reports(NodeState? known, Func<string, bool> runs)
     {
         var logged = known?.Unfit ?? Unfitness.None;
-        if (logged.IsEmpty && _found is not { IsEmpty: false })
+        if (logged.IsEmpty && Watched.IsEmpty && _found is not { IsEmpty: false })
             return [];
         var found = _found ?? logged.Keys.Where(LastsUntilLook).Select(what => new UnfitReport(what, ""));
-        var kept = found
+        var kept = Watched
+            .UnionBy(found, u => u.What)
             .Where(u => !runs(u.What))
             .GroupBy(u => HostFault.Of(u.What) is null)
             .SelectMany(kind => kind.Take(CountMax))

@@ -51,6 +51,9 @@ public enum HostFaultKind
 
     /// <summary>The <c>exclude</c> of a replicated directory has an error. From feature level 6 on.</summary>
     Exclude,
+
+    /// <summary>Crontabs wait until the clock is synchronised. From feature level 6 on.</summary>
+    Time,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
@@ -65,7 +68,12 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
 
     /// <summary>It may be intended, or has a finding of its own: the status names it, but there is no alert.</summary>
     public bool IsRemark =>
-        Kind is HostFaultKind.File or HostFaultKind.Edit or HostFaultKind.Unwritten or HostFaultKind.Unsteady;
+        Kind
+            is HostFaultKind.File
+                or HostFaultKind.Edit
+                or HostFaultKind.Unwritten
+                or HostFaultKind.Unsteady
+                or HostFaultKind.Time;
 
     /// <param name="check">As <c>check:haproxy</c>.</param>
     public static string OfUnsteady(string check) => new HostFault(HostFaultKind.Unsteady, check).ToString();
@@ -90,6 +98,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         Kind switch
         {
             HostFaultKind.Clock => $"the clock of {node} differs",
+            HostFaultKind.Time => $"crontabs wait for the clock of {node}",
             HostFaultKind.Tcp => $"{node} cannot connect to {Subject}",
             HostFaultKind.Udp => $"datagrams of {node} do not reach {Subject}",
             HostFaultKind.Unheard => $"the leader {node} does not hear {Subject}",
@@ -111,6 +120,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         Kind switch
         {
             HostFaultKind.Clock => "let all nodes follow a time server, for example with timedatectl set-ntp true",
+            HostFaultKind.Time => $"check that {node} reaches its time server",
             HostFaultKind.Tcp or HostFaultKind.Udp =>
                 $"open that port for {node} in the firewalls on the way to {Subject}",
             HostFaultKind.Unheard => $"check the network between {node} and {Subject}",
