@@ -11,8 +11,7 @@ internal sealed unsafe class GuardMemory : IDisposable
 {
     public const string FileName = "guard";
 
-    /// <summary>A table: a thousand entries with their scripts' words and environments. Pages that are never written
-    /// cost nothing.</summary>
+    /// <summary>A table: a thousand entries with their scripts' words and environments.</summary>
     public const int TableBytesMax = 1024 * 1024;
 
     /// <summary>Largest difference between the times that the timer and the two processes measure.</summary>
@@ -34,6 +33,12 @@ internal sealed unsafe class GuardMemory : IDisposable
         // waits.
         _handle = FileLock.Wait(Path.Combine(runDir, FileName));
         RandomAccess.SetLength(_handle, FileBytes);
+        // The first write to a page of a full run directory would end the process with a signal.
+        if (RunReserve.Allocate(_handle, 0, FileBytes) != 0 && RunReserve.Allocate(_handle, 0, HeaderBytes + 1) != 0)
+        {
+            _handle.Dispose();
+            throw new IOException($"there is no room for {Path.Combine(runDir, FileName)}");
+        }
         _file = MemoryMappedFile.CreateFromFile(
             _handle,
             null,

@@ -22,7 +22,7 @@ internal static class CatchUpRecord
     {
         if (BegunAt(runDir, resource) >= token)
             return;
-        RunFile.Replace(OwedPath(runDir, resource), $"{token} {Digest(template)} {string.Join(',', lines)}\n");
+        RunFile.Replace(runDir, OwedPath(runDir, resource), $"{token} {Digest(template)} {string.Join(',', lines)}\n");
     }
 
     /// <summary>Whether runs were missed under this token and their catch-up has not begun.</summary>
@@ -47,7 +47,7 @@ internal static class CatchUpRecord
         (lines, whyNot) = ([], null);
         if (!IsOwed(runDir, resource, token) || OwedWords(runDir, resource) is not [_, var digest, var listed])
             return false;
-        RunFile.Replace(BegunPath(runDir, resource), $"{token}\n");
+        RunFile.Replace(runDir, BegunPath(runDir, resource), $"{token}\n");
         if (digest != Digest(template))
             whyNot = "the template has changed since the runs were missed";
         else

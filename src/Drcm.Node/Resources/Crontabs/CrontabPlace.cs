@@ -53,8 +53,11 @@ internal sealed partial class CrontabPlace(
             _installed[crontab.Id] = content;
             if (isGuarded)
             {
-                FirstMinute.MakeDirectory(runDir);
-                JobMark.Prepare(runDir, crontab.Id);
+                RunReserve.Use(runDir, 0, () =>
+                {
+                    FirstMinute.MakeDirectory(runDir);
+                    JobMark.Prepare(runDir, crontab.Id);
+                });
                 FirstMinute.Write(runDir, crontab.Id, token, wallClock.GetUtcNow());
             }
             if (!BuiltInScript.Is(crontab))
@@ -257,10 +260,13 @@ internal sealed partial class CrontabPlace(
     private CrontabDefinition Keep(CrontabDefinition crontab, byte[] content)
     {
         var path = KeptPath(crontab);
-        var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        foreach (var former in directory.GetFiles())
-            former.Delete();
-        Replace(path + ".new", path, content, CrontabModes.Of(crontab));
+        var mode = CrontabModes.Of(crontab);
+        RunReserve.Use(runDir, content.Length, () =>
+        {
+            foreach (var former in Directory.CreateDirectory(Path.GetDirectoryName(path)!).GetFiles())
+                former.Delete();
+            Replace(path + ".new", path, content, mode);
+        });
         return crontab with { TemplateFile = path };
     }
 

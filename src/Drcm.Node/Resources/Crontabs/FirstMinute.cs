@@ -45,7 +45,7 @@ internal static class FirstMinute
         if (Read(runDir, resource) is { } known && known.Token == token)
             return false;
         var path = PathOf(runDir, resource);
-        RunFile.Replace(path, string.Create(CultureInfo.InvariantCulture, $"{token} {Of(now)}\n"));
+        RunFile.Replace(runDir, path, string.Create(CultureInfo.InvariantCulture, $"{token} {Of(now)}\n"));
         return true;
     }
 

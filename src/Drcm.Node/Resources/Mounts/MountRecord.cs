@@ -10,13 +10,14 @@ namespace Drcm.Node.Resources.Mounts;
 internal sealed class MountRecord
 {
     private readonly Lock _lock = new();
+    private readonly string _runDir;
     private readonly string _path;
     private readonly SortedDictionary<ResourceId, string> _numbers = [];
 
     /// <param name="isSameBoot">False: the host has booted since the file was written, so its content is void.</param>
     public MountRecord(string runDir, bool isSameBoot)
     {
-        _path = Path.Combine(runDir, "mounts");
+        (_runDir, _path) = (runDir, Path.Combine(runDir, "mounts"));
         if (!isSameBoot || !File.Exists(_path))
             return;
         foreach (var line in File.ReadLines(_path))
@@ -55,6 +56,6 @@ internal sealed class MountRecord
             text.Append(number).Append(' ').Append(filesystem).Append('\n');
         // If this file cannot be written, the run table in the same directory cannot be written either. That stops
         // every start and is reported.
-        BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
+        BestEffort.Do(() => RunFile.Replace(_runDir, _path, text.ToString()));
     }
 }

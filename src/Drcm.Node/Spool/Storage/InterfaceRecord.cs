@@ -12,13 +12,14 @@ namespace Drcm.Node.Spool.Storage;
 internal sealed class InterfaceRecord
 {
     private readonly Lock _lock = new();
+    private readonly string _runDir;
     private readonly string _path;
     private readonly SortedDictionary<string, ImmutableArray<uint>> _numbers = new(StringComparer.Ordinal);
 
     /// <param name="isSameBoot">False: the host has booted since the file was written, so its content is void.</param>
     public InterfaceRecord(string runDir, bool isSameBoot)
     {
-        _path = Path.Combine(runDir, "interfaces");
+        (_runDir, _path) = (runDir, Path.Combine(runDir, "interfaces"));
         if (!isSameBoot || !File.Exists(_path))
             return;
         foreach (var line in File.ReadLines(_path))
@@ -82,6 +83,6 @@ internal sealed class InterfaceRecord
         }
         // If this file cannot be written, the run table in the same directory cannot be written either. That stops
         // every start and is reported.
-        BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
+        BestEffort.Do(() => RunFile.Replace(_runDir, _path, text.ToString()));
     }
 }

@@ -24,6 +24,9 @@ internal sealed class LeaseFile : IDisposable
             FileAccess.ReadWrite,
             FileShare.ReadWrite
         );
+        // A full run directory would otherwise show as a signal at the first access.
+        if (stream.Length < FileBytes)
+            RandomAccess.Write(stream.SafeFileHandle, new byte[FileBytes], 0);
         stream.SetLength(FileBytes);
         _file = MemoryMappedFile.CreateFromFile(
             stream,

@@ -50,8 +50,8 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
     public void Write(RunTable table)
     {
         // In this order, a job can always read one of the two files.
-        RunFile.Replace(Path.Combine(runDir, TokensName), Render(table, hasRows: false));
-        RunFile.ReplacePrivately(_path, Render(table, hasRows: true));
+        RunFile.Replace(runDir, Path.Combine(runDir, TokensName), Render(table, hasRows: false));
+        RunFile.ReplacePrivately(runDir, _path, Render(table, hasRows: true));
     }
 
     /// <summary>Opens the table for an account that needs only tokens and phases.</summary>

@@ -185,6 +185,6 @@ internal sealed class StartedGroups
         }
         // This runs on the thread of a script, which must follow its process to the end. The run table is written to
         // the same directory and reports the failure.
-        _isUnsaved = !BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
+        _isUnsaved = !BestEffort.Do(() => RunFile.Replace(RunDir, _path, text.ToString()));
     }
 }
