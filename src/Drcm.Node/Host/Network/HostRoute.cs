@@ -116,7 +116,7 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
 
     /// <summary>Whether somebody has set the route: RTPROT_UNSPEC, BOOT, STATIC and DHCP. The kernel and routing
     /// daemons restore their own routes.</summary>
-    private static bool IsSet(ReadOnlySpan<byte> message) =>
+    public static bool IsSet(ReadOnlySpan<byte> message) =>
         message[5] is 0 or 3 or 4 or 16
         && message[4] != LocalTable
         && (BitConverter.ToUInt32(message[8..]) & ClonedFlag) == 0;

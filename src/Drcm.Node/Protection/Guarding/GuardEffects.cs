@@ -19,6 +19,7 @@ internal sealed unsafe class GuardEffects(
 
     private readonly AddressRemoval _addresses = new(table);
     private bool _hasRemoved;
+    private bool _hasBegun;
     private bool _isKillSaid;
     private bool _isEndSaid;
 
@@ -37,7 +38,7 @@ internal sealed unsafe class GuardEffects(
     /// deadline be logged again.</summary>
     public void Renew()
     {
-        _isKillSaid = _isEndSaid = false;
+        _isKillSaid = _isEndSaid = _hasBegun = false;
         scripts.KillAll();
     }
 
@@ -70,11 +71,11 @@ internal sealed unsafe class GuardEffects(
     public bool Release(int entry)
     {
         ref var it = ref table[entry];
-        if (it.AddressLength > 0 && !_hasRemoved)
+        // All addresses go at once, and before files and scripts, which may wait for a disk.
+        if ((it.AddressLength > 0 || !_hasBegun) && !_hasRemoved)
         {
-            // The first address removes all of them. One by one, hundreds of addresses would take too long.
             _addresses.Remove();
-            _hasRemoved = true;
+            _hasRemoved = _hasBegun = true;
         }
         var isGone = it.AddressLength == 0 || _addresses.IsGone(entry);
         isGone &= RemoveFiles(ref it);

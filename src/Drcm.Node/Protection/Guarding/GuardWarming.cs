@@ -26,6 +26,8 @@ internal static unsafe class GuardWarming
         typeof(FollowedProcess),
         typeof(ProcessStat),
         typeof(AddressRemoval),
+        typeof(SourceRoutes),
+        typeof(RawNetlink),
         typeof(NetlinkRequest),
         typeof(NetlinkAttributes),
         typeof(NetlinkMessage),

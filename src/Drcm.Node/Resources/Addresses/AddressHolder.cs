@@ -34,7 +34,14 @@ internal sealed class AddressHolder
     /// <summary>Some address may have a lifetime. True at first, because an earlier daemon may have set one.</summary>
     private volatile bool _hasLifetimes = true;
 
-    public AddressHolder(NeighbourProbe probe) => (Probe, _turns) = (probe, new AddressTurns(_lock, ip => LinksOf(ip)));
+    /// <param name="routes">Null: routes are kept only in memory.</param>
+    public AddressHolder(NeighbourProbe probe, RouteKeeper? routes = null)
+    {
+        (Probe, Routes) = (probe, routes ?? new RouteKeeper());
+        _turns = new AddressTurns(_lock, ip => LinksOf(ip), Routes);
+    }
+
+    public RouteKeeper Routes { get; }
 
     /// <summary>Greatest age of an early probe of the neighbours that a start still uses.</summary>
     internal TimeSpan EarlyMax { get; init; } = TimeSpan.FromSeconds(1);
@@ -186,14 +193,15 @@ internal sealed class AddressHolder
             : IpAddressProbe.Of(ip, named.Length > 0 ? named : places);
     }
 
-    /// <summary>The row for the stop of a custom script, with the present name of an interface that was
-    /// renamed.</summary>
+    /// <summary>The row for the stop of a custom script, with the present name of an interface that was renamed.
+    /// Saves the routes that would leave with the address.</summary>
     public async Task<IpAddressDefinition> AsNamedNowAsync(IpAddressDefinition ip)
     {
         try
         {
             return await _turns.TakeAsync<IpAddressDefinition>(turn =>
             {
+                Routes.Save([ip]);
                 InterfaceAddress[] renamed = [.. turn.Of(ip).Where(a => !turn.IsNamed(ip, a))];
                 return () => renamed.Length > 0 ? ip with { Interface = renamed[0].Interface } : ip;
             });
@@ -204,6 +212,15 @@ internal sealed class AddressHolder
             return ip;
         }
     }
+
+    /// <inheritdoc cref="RouteKeeper.Restore"/>
+    /// <exception cref="IOException">The task fails with it if the kernel did not answer.</exception>
+    public Task RestoreRoutesAsync() =>
+        _turns.TakeAsync<bool>(_ =>
+        {
+            Routes.Restore();
+            return () => true;
+        });
 
     /// <summary>The address that a row has, or has just lost, on this host.</summary>
     public string AddressOf(IpAddressDefinition ip) => _found.GetValueOrDefault(ip.Id, ip).Address;

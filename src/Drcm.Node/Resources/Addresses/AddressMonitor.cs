@@ -9,7 +9,7 @@ namespace Drcm.Node.Resources.Addresses;
 
 /// <summary>A thread that renews the lifetimes of the addresses that this node holds, and learns from the kernel when
 /// an address is removed or an interface renamed (rtnetlink(7), RTMGRP_LINK, RTMGRP_IPV4_IFADDR and
-/// RTMGRP_IPV6_IFADDR).</summary>
+/// RTMGRP_IPV6_IFADDR). It also keeps the <see cref="RouteKeeper"/> up to date.</summary>
 internal sealed partial class AddressMonitor : IDisposable
 {
     /// <summary>Time between two renewals. Lifetimes are whole seconds, with a reserve as long as this
@@ -17,6 +17,9 @@ internal sealed partial class AddressMonitor : IDisposable
     internal static readonly TimeSpan RefreshInterval = TimeSpan.FromMilliseconds(500);
 
     private const uint Groups = 0x1 | 0x10 | 0x100;
+
+    /// <summary>RTMGRP_IPV4_ROUTE.</summary>
+    private const uint RouteGroup = 0x40;
     private const ushort ChangedLink = 16;
     private const int LinkIndexAt = 4;
 
@@ -29,6 +32,7 @@ internal sealed partial class AddressMonitor : IDisposable
     private readonly Dictionary<uint, string> _names = [];
     private readonly HashSet<uint> _changedLinks = [];
     private NetlinkSocket? _watch;
+    private NetlinkSocket? _routeWatch;
     private volatile IReadOnlyList<IpAddressDefinition> _refreshed = [];
     private (
         IReadOnlyList<IpAddressDefinition>? Held,
@@ -122,6 +126,7 @@ internal sealed partial class AddressMonitor : IDisposable
                 }
                 due = MonotonicClock.Now + RefreshInterval;
                 Refresh();
+                SaveRoutes();
                 if (!_isToList)
                     continue;
                 List();
@@ -138,6 +143,7 @@ internal sealed partial class AddressMonitor : IDisposable
             _watch?.Dispose();
             _watch = null;
         }
+        _routeWatch?.Dispose();
     }
 
     private void List()
@@ -172,6 +178,20 @@ internal sealed partial class AddressMonitor : IDisposable
             _ = _holder.RefreshAsync(_refreshing.Rows);
     }
 
+    /// <summary>Saves the routes if any has changed. The reports are not read, because a router gets thousands: a new
+    /// socket replaces the one that has them.</summary>
+    private void SaveRoutes()
+    {
+        if (_routeWatch?.Wait(TimeSpan.Zero) == false)
+            return;
+        _routeWatch?.Dispose();
+        _routeWatch = null;
+        if (_refreshed is not [_, ..] held)
+            return;
+        _routeWatch = NetlinkSocket.Open(RouteGroup);
+        _holder.Routes.Save(held);
+    }
+
     private NetlinkSocket OpenWatch()
     {
         _holder.ForgetOwn();
@@ -182,6 +202,7 @@ internal sealed partial class AddressMonitor : IDisposable
     private void Lost(IOException e)
     {
         _holder.ForgetOwn();
+        _holder.Routes.Restore();
         LogLost(e.Message);
         _isToList = true;
         try
@@ -216,7 +237,10 @@ internal sealed partial class AddressMonitor : IDisposable
             if (message.Type == NetlinkAddresses.NewAddress)
                 Added?.Invoke(changed);
             else if (!_holder.WasOwn(changed))
+            {
+                _holder.Routes.RestoreAfter(changed.Address);
                 _removed(changed);
+            }
         }
     }
 

@@ -50,14 +50,19 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
 
     /// <returns>Routes that have disappeared together with the removed addresses.</returns>
     /// <exception cref="IOException">The kernel did not answer.</exception>
-    public List<HostRoute> CarryOut(LostRoutes routes)
+    public List<HostRoute> CarryOut(LostRoutes routes, RouteKeeper keeper)
     {
         if (_changes.Count == 0)
             return [];
-        var before = _changes.Exists(c => c.Change.IsRemoval) ? LostRoutes.Present() : [];
+        var isRemoving = Removed.Any();
+        var before = isRemoving ? LostRoutes.Present() : [];
+        if (isRemoving)
+            keeper.Save(Removed);
         var results = route.Change([.. _changes.Select(c => c.Change)]);
         for (var i = 0; i < results.Length; i++)
             _changes[i].Done(results[i]);
+        if (isRemoving)
+            keeper.Restore();
         return routes.Restore(before);
     }
 }

@@ -9,7 +9,11 @@ namespace Drcm.Node.Resources.Addresses;
 /// loop nor the threads of the log wait for the kernel.</summary>
 /// <param name="kernel">A lock that is held during each batch.</param>
 /// <param name="linksOf"><see cref="InterfaceRecord.Of"/>.</param>
-internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, ImmutableArray<uint>> linksOf)
+internal sealed class AddressTurns(
+    Lock kernel,
+    Func<IpAddressDefinition, ImmutableArray<uint>> linksOf,
+    RouteKeeper keeper
+)
 {
     /// <summary>The thread ends after this time without a request.</summary>
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(10);
@@ -94,7 +98,7 @@ internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, Immuta
                 var turn = new AddressTurn(route, linksOf);
                 foreach (var waiting in together)
                     ends.Add(waiting.Begin(turn));
-                lost = turn.CarryOut(_routes);
+                lost = turn.CarryOut(_routes, keeper);
                 removed = [.. turn.Removed];
             }
         }

@@ -37,6 +37,14 @@ internal sealed class AddressWork(
             : new WorkStep(await holder.StopAsync(ip));
     }
 
+    /// <summary>Restores the routes that a script has removed with the address, before the stop is reported.</summary>
+    public override async Task<string?> WhyNotGoneAsync(CancellationToken cancellationToken)
+    {
+        if (!BuiltInScript.Is(ip))
+            await holder.RestoreRoutesAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return null;
+    }
+
     /// <summary>The announcer skips those addresses of the row that are not on this host.</summary>
     public override async Task<string?> AnnounceAsync(CancellationToken cancellationToken)
     {

@@ -4,7 +4,8 @@ namespace Drcm.Node.Resources.Addresses;
 
 /// <summary>Routes that the kernel has removed together with a floating address: those that send from it, and all
 /// routes of an interface without another address. They are restored when the address returns. Until then, a route
-/// without the source address replaces each one that works with the other addresses. Not thread-safe.</summary>
+/// without the source address replaces each one that works with the other addresses. <see cref="RouteKeeper"/>
+/// has usually added it already. Not thread-safe.</summary>
 internal sealed class LostRoutes
 {
     /// <summary>Further routes are not remembered. An ordinary host has a handful of routes.</summary>

@@ -129,6 +129,32 @@ public sealed class GuardLoopTests : IDisposable
         Assert.Equal(["lo", "lo"], left.Select(a => a.Interface));
     }
 
+    /// <summary>The removal of a file may wait for a disk.</summary>
+    [Fact]
+    public async Task Release_CrontabIsListedBeforeAnAddress_TheAddressGoesFirst()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        await using var network = await TestNetwork.CreateAsync(1, TestContext.Current.CancellationToken);
+        var host = network.Hosts[0];
+        await host.RunAsync(
+            ["ip", "addr", "add", "10.88.0.100/24", "dev", "eth0"],
+            TestContext.Current.CancellationToken
+        );
+        using var memory = new GuardMemory(_directory.Root, Boot);
+        using var table = new GuardTable();
+        using var scripts = new StopScripts();
+        using var log = new GuardLog();
+        using var fence = FenceOfFiles.In(_directory.Root, memory, log);
+        var jobs = Entry("jobs") with { Files = [_directory["jobs"]], Script = null };
+        var web = Entry("web") with { Address = [10, 88, 0, 100], Interfaces = ["eth0"] };
+        memory.Write(new GuardTableWriter().Write([jobs, web]));
+        Assert.True(table.TryLoad(memory, memory.TableNumber));
+
+        Assert.True(host.Within(() => new GuardEffects(memory, table, scripts, fence, log).Release(0)));
+
+        Assert.DoesNotContain(host.Within(NetlinkAddresses.List), a => a.Address.ToString() == "10.88.0.100");
+    }
+
     [Fact]
     public void Write_MoreThanFits_IsRefused()
     {
