@@ -1,10 +1,12 @@
+using Drcm.Node.Host.Files;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Recognises the scripts that come with drcm by a mark near the beginning of the file.</summary>
+/// <summary>Recognises the scripts that come with drcm by a mark near the beginning of the file. The answers are
+/// <see cref="RecentAnswer"/>s, because built-in work must not wait for a disk.</summary>
 internal static class BuiltInScript
 {
     private const string Mark = "# drcm-builtin: ";
@@ -45,7 +47,9 @@ internal static class BuiltInScript
     {
         if (!ShellWords.TrySplit(resource.Script, out var words, out _) || words.IsEmpty)
             return false;
-        return BestEffort.Read(() => Beginning(words[0]), "").Split('\n').Any(l => isWanted(l.TrimEnd()));
+        return RecentAnswer
+            .Of($"beginning {words[0]}", () => BestEffort.Read(() => Beginning(words[0]), "").Split('\n'))
+            .Any(line => isWanted(line.TrimEnd()));
     }
 
     private static string Beginning(string path)

@@ -20,16 +20,25 @@ internal sealed record LaunchPlan(
     private const uint Root = 0;
 
     /// <returns>No plan, but the reason and the remedy, if the call cannot run here.</returns>
-    internal static (LaunchPlan? Plan, string? Problem) Make(ScriptCall call)
+    internal static (LaunchPlan? Plan, string? Problem) Make(ScriptCall call) =>
+        Make(call, new HostLookup(isRecent: false));
+
+    /// <summary>For a thread that must not wait for a disk. It does wait if the call could not run a moment ago.
+    /// </summary>
+    /// <returns>Null: the call cannot run here.</returns>
+    internal static LaunchPlan? Recent(ScriptCall call) =>
+        Make(call, new HostLookup(isRecent: true)).Plan ?? Make(call).Plan;
+
+    private static (LaunchPlan? Plan, string? Problem) Make(ScriptCall call, HostLookup host)
     {
         if (call.Problem is not null)
             return (null, call.Problem);
         if (call.Words.IsEmpty)
             return (null, $"{call.Resource} has no program to {call.Action.Word()} it; give one in its row of cm.cfg");
         if (call.RunAs is { } account)
-            return ForAccount(call, account);
-        return Find(call.Words[0]) is { } path
-            ? (new LaunchPlan(path, call.Words, ScriptEnvironment.Of(call, Daemon()), "/", null), null)
+            return ForAccount(call, account, host);
+        return host.Program(call.Words[0]) is { } path
+            ? (new LaunchPlan(path, call.Words, ScriptEnvironment.Of(call, Daemon(host)), "/", null), null)
             : (
                 null,
                 $"script not found: {call.Words[0]}; "
@@ -42,21 +51,20 @@ internal sealed record LaunchPlan(
     /// figures of the demo must not depend on a login profile.</summary>
     private const string PretendedHome = "DRCM_HOME";
 
-    private static (LaunchPlan? Plan, string? Problem) ForAccount(ScriptCall call, RunAs runAs)
+    private static (LaunchPlan? Plan, string? Problem) ForAccount(ScriptCall call, RunAs runAs, HostLookup host)
     {
-        if (!Accounts.TryFindUser(runAs.User, out var account))
+        if (host.User(runAs.User) is not { } account)
             return (
                 null,
                 $"unknown user {runAs.User}; create the account on this node or correct the row of "
                     + $"{call.Resource} in cm.cfg"
             );
-        var group = account.Group;
-        if (runAs.Group.Length > 0 && !Accounts.TryFindGroup(runAs.Group, out group))
+        if ((runAs.Group.Length > 0 ? host.Group(runAs.Group) : account.Group) is not { } group)
             return (
                 null,
                 $"unknown group {runAs.Group}; create it on this node or correct the row of {call.Resource} in cm.cfg"
             );
-        if (Find("bash") is not { } shell)
+        if (host.Program("bash") is not { } shell)
             return (null, "bash not found; install it: applications run in its login shell");
         var me = Posix.EffectiveUser();
         if (account.User == me && System.Environment.GetEnvironmentVariable(PretendedHome) is { Length: > 0 } pretended)
@@ -66,11 +74,11 @@ internal sealed record LaunchPlan(
         var environment = ScriptEnvironment.Of(call, account);
         if (account.User == me && group == Posix.EffectiveGroup())
         {
-            var home = Directory.Exists(account.Home) ? account.Home : "/";
+            var home = host.HasDirectory(account.Home) ? account.Home : "/";
             return (new LaunchPlan(shell, ["bash", .. InLoginShell(call)], environment, home, null), null);
         }
         return me == Root
-            ? ThroughSetpriv(call, account, group, shell, environment)
+            ? ThroughSetpriv(call, account, group, shell, environment, host)
             : (
                 null,
                 $"only root can run {call.Resource} as {runAs.User}:{runAs.Group}; start drcmd as root or as "
@@ -86,15 +94,16 @@ internal sealed record LaunchPlan(
         Account account,
         uint group,
         string shell,
-        ImmutableArray<string> environment
+        ImmutableArray<string> environment,
+        HostLookup host
     )
     {
-        if (Find("setpriv") is not { } setpriv || Find("env") is not { } env)
+        if (host.Program("setpriv") is not { } setpriv || host.Program("env") is not { } env)
             return (
                 null,
                 "setpriv or env not found; install util-linux and coreutils: applications change their user with them"
             );
-        var home = Directory.Exists(account.Home) ? account.Home : "/";
+        var home = host.HasDirectory(account.Home) ? account.Home : "/";
         ImmutableArray<string> arguments =
         [
             "setpriv",
@@ -112,17 +121,9 @@ internal sealed record LaunchPlan(
     private static ImmutableArray<string> InLoginShell(ScriptCall call) =>
         call.HasProfile ? ["--noprofile", "-lc", call.Words[0]] : ["-lc", call.Words[0]];
 
-    private static Account Daemon() =>
-        Accounts.TryFindUser(Posix.EffectiveUser(), out var account)
-            ? account
-            : new Account("root", Root, Root, "/root", "/bin/sh");
+    private static Account Daemon(HostLookup host) =>
+        host.User(Posix.EffectiveUser()) ?? new Account("root", Root, Root, "/root", "/bin/sh");
 
-    /// <summary>Finds a program by its path, or in the standard directories of scripts; null: this host does not have
-    /// it.</summary>
-    public static string? Find(string program)
-    {
-        if (program.Contains('/', StringComparison.Ordinal))
-            return File.Exists(program) ? program : null;
-        return ScriptEnvironment.StandardPath.Split(':').Select(d => $"{d}/{program}").FirstOrDefault(File.Exists);
-    }
+    /// <inheritdoc cref="HostLookup.Program"/>
+    public static string? Find(string program) => new HostLookup(isRecent: false).Program(program);
 }

@@ -29,9 +29,10 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
     /// <returns>Ends within <see cref="AgentMetadata.Timeout"/>, and never throws.</returns>
     public Task<AgentMetadata> AskAsync(string agent, bool isNeeded)
     {
-        if (LaunchPlan.Find(agent) is not { } path)
+        var host = new HostLookup(isRecent: !isNeeded);
+        if (host.Program(agent) is not { } path)
             return Task.FromResult(AgentMetadata.Missing);
-        var changedAt = File.GetLastWriteTimeUtc(path);
+        var changedAt = host.ChangedAt(path);
         var now = MonotonicClock.Now;
         lock (_lock)
         {

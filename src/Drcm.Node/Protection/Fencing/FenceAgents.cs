@@ -18,11 +18,11 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
     public FencedDisks Disks { get; init; } = new(root: "");
 
     /// <summary>Asks the agents of a new configuration for their metadata, so that it is there when a node has to be
-    /// fenced.</summary>
+    /// fenced. Returns at once.</summary>
     public void Follow(ClusterDefinition definition)
     {
         _definition = definition;
-        _ = Means(definition);
+        _ = Task.Run(() => Means(definition));
     }
 
     /// <summary>How this host would fence the others, as far as their agents have answered.</summary>

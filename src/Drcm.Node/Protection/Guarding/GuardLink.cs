@@ -97,6 +97,7 @@ internal sealed unsafe class GuardLink : IDisposable
             _entries.IsInTheWay = id => Topology.Of(definition).UsesExclusive(id);
             _entries.UsersTime = id => Topology.Of(definition).UsersTime(id, level);
         }
+        _ = Task.Run(() => _entries.Prepare(definition));
         WriteTable();
     }
 

@@ -26,6 +26,16 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
     /// stopped.</summary>
     public Func<ResourceId, bool> IsInTheWay { get; set; } = _ => false;
 
+    /// <summary>Looks up the scripts and accounts of all resources that this node may get, so that a failover does not
+    /// wait for a disk. On any thread.</summary>
+    public void Prepare(ClusterDefinition definition)
+    {
+        if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
+            return;
+        foreach (var resource in definition.Resources.Where(r => ReleaseRules.MayRun(node, r.Id)))
+            _ = Make(resource, LogIndex.None);
+    }
+
     public IReadOnlyList<ReleaseEntry> Of(RunTable table)
     {
         var entries = new List<ReleaseEntry>();
@@ -75,7 +85,7 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
         var context = new ScriptContext(self, token, Reason) { IsAlone = true };
         if (ResourceCalls.For(definition, ScriptAction.Stop, context) is not { } call)
             return entry;
-        return entry with { Script = LaunchPlan.Make(call).Plan, Timeout = call.Timeout };
+        return entry with { Script = LaunchPlan.Recent(call), Timeout = call.Timeout };
     }
 
     private static ImmutableArray<byte> Bytes(string address) =>
