@@ -19,6 +19,7 @@ internal sealed class ResourceWorks(
 )
 {
     private readonly MountRecord _mounts = new(groups.RunDir, groups.IsSameBoot);
+    private readonly ClockWait _clock = new();
 
     /// <summary>Returns the interface from which somebody has removed an address since the last call.</summary>
     public Func<IpAddressDefinition, string?> TakeRemoval { get; init; } = _ => null;
@@ -31,7 +32,7 @@ internal sealed class ResourceWorks(
         {
             IpAddressDefinition ip => new AddressWork(ip, addresses, announcer, TakeRemoval),
             FilesystemDefinition filesystem => new MountWork(filesystem, _mounts),
-            CrontabDefinition crontab => new CrontabWork(crontab, crontabs),
+            CrontabDefinition crontab => new CrontabWork(crontab, crontabs, _clock),
             DatabaseDefinition database => new PrimaryWork(database, Databases),
             _ => new ResourceWork(resource),
         };

@@ -1,8 +1,10 @@
+using Drcm.Node.Host.Clock;
+
 namespace Drcm.Node.History.Audit;
 
 /// <summary>Deletes the oldest rows: by age, and when the file exceeds its size limit. The order of the log decides
 /// which rows are oldest. The clocks of several leaders stamped them, and one wrong clock must neither keep a row nor
-/// delete its neighbours: stamps before <see cref="HistoryClock.Earliest"/> or in the future are ignored. SQLite reuses
+/// delete its neighbours: stamps before <see cref="HostClock.Earliest"/> or in the future are ignored. SQLite reuses
 /// freed pages; the file itself does not shrink.</summary>
 internal static class AuditRetention
 {
@@ -21,7 +23,7 @@ internal static class AuditRetention
     /// <summary>The clocks of leaders differ by less than this.</summary>
     private static readonly TimeSpan AheadMax = TimeSpan.FromDays(1);
 
-    private static readonly long Earliest = HistoryClock.Earliest.ToUnixTimeMilliseconds();
+    private static readonly long Earliest = HostClock.Earliest.ToUnixTimeMilliseconds();
 
     /// <param name="now">Current time by <see cref="HistoryClock"/>.</param>
     /// <returns>Number of deleted events.</returns>

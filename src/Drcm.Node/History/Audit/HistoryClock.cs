@@ -1,3 +1,5 @@
+using Drcm.Node.Host.Clock;
+
 namespace Drcm.Node.History.Audit;
 
 /// <summary>The clock by which the history ages. A wall clock may jump by years, or start in 1970. This clock follows
@@ -8,9 +10,6 @@ internal static class HistoryClock
 {
     /// <summary>Key in <c>meta</c> of the newest value, in milliseconds since 1970.</summary>
     public const string Key = "aged_to_ms";
-
-    /// <summary>Earlier than any event. A clock that shows an earlier time was not set.</summary>
-    public static readonly DateTimeOffset Earliest = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public const int SpeedMax = 2;
 
@@ -34,9 +33,9 @@ internal static class HistoryClock
 
     internal static DateTimeOffset Next(DateTimeOffset known, DateTimeOffset wall, TimeSpan elapsed)
     {
-        if (wall < Earliest)
+        if (wall < HostClock.Earliest)
             return known;
-        if (known < Earliest)
+        if (known < HostClock.Earliest)
             return wall;
         var most = known + (SpeedMax * elapsed);
         return wall < most ? wall : most;

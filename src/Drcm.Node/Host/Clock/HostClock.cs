@@ -4,6 +4,9 @@ namespace Drcm.Node.Host.Clock;
 /// has another one after its restart.</summary>
 internal sealed class HostClock : TimeProvider
 {
+    /// <summary>Earlier than any event. A clock that shows an earlier time was not set.</summary>
+    public static readonly DateTimeOffset Earliest = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     public override TimeZoneInfo LocalTimeZone
     {
         get

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Clock;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax.Crontabs;
@@ -43,7 +44,8 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
 
     private CrontabReport? Missed(ActionRequest request, CrontabDefinition definition, CrontabRecord record)
     {
-        if (record.ReleasedAt == default || record.MissedAt >= request.Token)
+        // A leader whose clock was not set yet does not know since when runs are missed.
+        if (record.ReleasedAt < HostClock.Earliest || record.MissedAt >= request.Token)
             return null;
         if (FirstMinute.Read(runDir, request.Resource.Id) is not { } first || first.Token != request.Token)
             return null;

@@ -5,10 +5,21 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-internal sealed class CrontabWork(CrontabDefinition crontab, CrontabPlace place) : ResourceWork(crontab)
+internal sealed class CrontabWork(CrontabDefinition crontab, CrontabPlace place, ClockWait clock)
+    : ResourceWork(crontab)
 {
     public override ProbeResult Probe() => place.Probe(crontab);
 
-    public override Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken) =>
-        Task.FromResult(action == ScriptAction.Start ? place.Start(crontab, token) : place.Stop(crontab));
+    public override async Task<WorkStep> ActAsync(
+        ScriptAction action,
+        LogIndex token,
+        CancellationToken cancellationToken
+    )
+    {
+        if (action != ScriptAction.Start)
+            return place.Stop(crontab);
+        return await clock.EndAsync(cancellationToken)
+            ? place.Start(crontab, token)
+            : new WorkStep("ended while it waited for the clock");
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
@@ -130,8 +131,8 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
         var place = KeptPath.At(path);
         var known = Lines.Find(line => line.Place == place);
         var since = known?.Since ?? DateTimeOffset.FromUnixTimeSeconds(_time.GetUtcNow().ToUnixTimeSeconds());
-        // What is kept for good never gets a timer.
-        var until = known is { Until: null } ? null : since + age;
+        // What is kept for good never gets a timer. One by a clock that is not set would end when it is set.
+        var until = known is { Until: null } || since < HostClock.Earliest ? null : since + age;
         var item = new KeptItem(subject, place, [.. parts.Select(KeptPath.At)], Words.Clip(reason), since, until);
         if (item.Line == known?.Line)
             _changed[path] = true;

@@ -38,6 +38,18 @@ public sealed class UnitTests
             File.ReadLines(Path.Combine(RepositoryScripts.Root, "packaging/systemd", name))
         );
 
+    /// <summary>systemd-time-wait-sync holds that target back without a limit.</summary>
+    [Theory]
+    [InlineData("drcm.service")]
+    [InlineData("drcm-witness@.service")]
+    public void Unit_OfADaemon_MayLockItselfAndDoesNotWaitForATimeServer(string name)
+    {
+        var lines = File.ReadAllLines(Path.Combine(RepositoryScripts.Root, "packaging/systemd", name));
+        var after = lines.Where(l => l.StartsWith("After=", StringComparison.Ordinal)).SelectMany(l => l.Split(' '));
+        Assert.Equal(["time-set.target"], after.Where(unit => unit.Contains("time-", StringComparison.Ordinal)));
+        Assert.Contains("LimitMEMLOCK=infinity", lines);
+    }
+
     [Theory]
     [MemberData(nameof(Units))]
     public void Unit_NeedsNoPrivilegeToStart(string name)

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Xml.Linq;
 using Drcm.Node.History.Audit;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Http;
@@ -29,7 +30,7 @@ public sealed class NeighboursPageTests
         ("program (`exec`)", "its run", ProgramChannel.Timeout),
         ("login profile", "its run, before a shell of the application runs it itself", LoginShells.ProfileMax),
         ("browser", "open connections to a node", new HttpOptions(null, "").ConnectionsMax),
-        ("wall clock", "years of a clock that was set", HistoryClock.Earliest.Year),
+        ("wall clock", "years of a clock that was set", HostClock.Earliest.Year),
         ("wall clock", "speed at which the history follows a jump", HistoryClock.SpeedMax),
     ];
 

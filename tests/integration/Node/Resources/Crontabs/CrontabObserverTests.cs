@@ -36,6 +36,16 @@ public sealed class CrontabObserverTests : IDisposable
         );
     }
 
+    /// <summary>A catch-up would repeat the jobs of a whole week.</summary>
+    [Fact]
+    public void After_ReleasedByAClockThatWasNotSet_TellsNothing()
+    {
+        var crontab = _host.Crontab("0 3 * * * root a\n");
+        Assert.Equal(WorkStep.Done, _host.Place(clock: new At(Installed)).Start(crontab, CronHost.Token));
+
+        Assert.Null(Observer().After(Request(ActionKind.Start, crontab), Done, Released(DateTimeOffset.UnixEpoch)));
+    }
+
     [Fact]
     public void After_InstalledAgainLaterUnderTheSameToken_TellsTheSame()
     {

@@ -42,6 +42,19 @@ public sealed class SetAsideKeeperTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
+    public async Task Look_RetiredBeforeTheClockWasSet_IsKept()
+    {
+        var (today, retired) = (_clock.Now, Folder("former"));
+        _clock.Now = DateTimeOffset.UnixEpoch;
+        _safety.Retire("postgres:shop", retired, "n2 has every commit");
+
+        _clock.Now = today;
+        await _keeper.LookAsync(Test);
+
+        Assert.True(Directory.Exists(retired));
+    }
+
+    [Fact]
     public async Task Look_AYearLaterAfterARestart_OnlyRetiredDataAreDeleted()
     {
         var (kept, retired, wal) = (Folder("only copy"), Folder("former"), Folder("wal"));
