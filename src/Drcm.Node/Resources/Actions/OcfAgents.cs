@@ -28,11 +28,9 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
         StringComparer.Ordinal
     );
 
-    public void Follow(ClusterDefinition definition)
-    {
-        foreach (var agent in definition.Resources.OfType<ScriptedDefinition>().Select(r => r.Agent).OfType<OcfAgent>())
-            _ = AskAsync(agent);
-    }
+    /// <summary>Returns at once, because the node loop must not wait for a disk.</summary>
+    public void Follow(ClusterDefinition definition) =>
+        _ = Task.Run(() => Task.WhenAll(definition.Resources.Select(AgentOf).OfType<OcfAgent>().Select(AskAsync)));
 
     /// <summary>Null: the agent may start the resource, or the resource has no agent.</summary>
     public async Task<string?> WhyNotStartAsync(ResourceDefinition resource) =>

@@ -42,6 +42,15 @@ internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableA
     {
         if (ownUnit != PackagedUnit || definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
             return Task.CompletedTask;
+        lock (_lock)
+            return _last = OrderAsync(_last, definition, node);
+    }
+
+    private async Task OrderAsync(Task before, ClusterDefinition definition, NodeDefinition node)
+    {
+        // Leaves the thread of the node loop, because scripts are read.
+        await Task.Yield();
+        await before;
         ImmutableArray<string> units =
         [
             .. definition
@@ -50,19 +59,9 @@ internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableA
                 .Select(s => UnitOf(s.ServiceName))
                 .OfType<string>(),
         ];
-        lock (_lock)
-        {
-            if (!units.SequenceEqual(_units))
-                _last = OrderAsync(_last, units);
-            _units = units;
-            return _last;
-        }
-    }
-
-    private async Task OrderAsync(Task before, ImmutableArray<string> units)
-    {
-        await Task.Yield();
-        await before;
+        if (units.SequenceEqual(_units))
+            return;
+        _units = units;
         // An earlier daemon may have left the unit with another list.
         await run(["systemctl", "stop", Unit]);
         if (units.IsEmpty)
