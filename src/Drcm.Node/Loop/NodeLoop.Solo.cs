@@ -77,11 +77,9 @@ internal sealed partial class NodeLoop
 
     private async Task SampleAsync(long id, SampleQuestion question)
     {
-        // Leaves the loop's own thread, because sockets are opened.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var gateways = _parts.Arbitration.GatewaysFor(question);
-        Post(now => _core.Notice(now, (host, _) => host.GatewaysSeen(gateways)));
-        var answer = await _parts.Arbitration.AskAsync(question, _stopping.Token);
+        var answer = await _parts
+            .Arbitration.AskAsync(question, seen => Notice((host, _) => host.GatewaysSeen(seen)), _stopping.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         Post(now => _core.Sampled(now, id, answer));
     }
 

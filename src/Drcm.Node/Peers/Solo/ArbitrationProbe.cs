@@ -36,9 +36,17 @@ internal sealed class ArbitrationProbe : IDisposable
     /// pool.</summary>
     /// <returns>As soon as all have answered, at the latest after <see cref="SampleQuestion.Timeout"/>. An address that
     /// could not be asked counts as not answering. Throws only if cancelled.</returns>
-    public Task<SampleAnswer> AskAsync(SampleQuestion question, CancellationToken cancellationToken) =>
+    public Task<SampleAnswer> AskAsync(
+        SampleQuestion question,
+        Action<ImmutableArray<string>> gatewaysSeen,
+        CancellationToken cancellationToken
+    ) =>
         Task.Factory.StartNew(
-            () => Ask(question, cancellationToken),
+            () =>
+            {
+                gatewaysSeen(GatewaysFor(question));
+                return Ask(question, cancellationToken);
+            },
             cancellationToken,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default

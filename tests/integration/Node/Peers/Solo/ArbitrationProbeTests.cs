@@ -139,6 +139,6 @@ public sealed class ArbitrationProbeTests
             MonotonicClock.Now - TimeSpan.FromSeconds(1),
             TimeSpan.FromSeconds(1)
         );
-        Assert.Equal(default, await probe.AskAsync(late, Test));
+        Assert.Equal(default, await probe.AskAsync(late, _ => { }, Test));
     }
 }
