@@ -250,7 +250,10 @@ internal sealed partial class NodeLoop : IDisposable
         {
             Begin();
             while (!_stopping.IsCancellationRequested)
+            {
                 StepOnce();
+                WorkerThreads.Adjust(_parts.Clock.Now);
+            }
             _ended.TrySetResult();
         }
         catch (OperationCanceledException)
