@@ -2,8 +2,10 @@ using Drcm.Consensus;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Logging;
+using Drcm.Node.Host.Memory;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Peers.Datagrams;
+using Drcm.Node.Resources.Crontabs;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine.Configuration.HostChecks;
@@ -29,6 +31,7 @@ internal static class DaemonHost
     {
         // Comes first, because the lease of the former daemon is running out.
         DaemonPriority.Take();
+        MemoryLock.Keep();
         using var signals = new ServiceSignals();
         var identity = IdentityReader.Read(arguments);
         // The exporter for OpenTelemetry makes its own connections.
@@ -85,6 +88,12 @@ internal static class DaemonHost
                 new SystemdNotifier(),
                 TimeProvider.System
             ));
+        builder.Services.AddHostedService(s => new HostWatch(
+            identity.Id,
+            identity.Local.RunDir,
+            s.GetRequiredService<DaemonParts>().Loop,
+            new ClockWait()
+        ));
         builder.Services.AddHostedService(s => s.GetRequiredService<Daemon>());
         using var host = builder.Build();
         var loggers = host.Services.GetRequiredService<ILoggerFactory>();

@@ -1,4 +1,6 @@
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Memory;
+using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Network;
 using Drcm.Node.Protection.Gate;
 using Drcm.Node.Protection.Guarding;
@@ -27,8 +29,8 @@ internal sealed record ProtectionAssembly(
     public static ProtectionAssembly Assemble(NodeIdentity identity, SpoolAssembly spool, ILoggerFactory loggers)
     {
         var (local, isSameBoot, adopted, lease) = (identity.Local, spool.IsSameBoot, spool.Adopted, spool.Lease);
-        var groups = new StartedGroups(local.RunDir, isSameBoot);
-        var interfaces = new InterfaceRecord(local.RunDir, isSameBoot);
+        var groups = new StartedGroups(spool.RunDir, isSameBoot);
+        var interfaces = new InterfaceRecord(spool.RunDir, isSameBoot);
         var guard = new GuardLink(
             local.RunDir,
             identity.BootId,
@@ -40,7 +42,9 @@ internal sealed record ProtectionAssembly(
             local.WatchdogDevice
         );
         var primaries = PrimaryAssembly.Watch(local.RunDir, isSameBoot, lease.Inherited, loggers);
-        var holder = new AddressHolder(new NeighbourProbe())
+        var routes = new RouteKeeper(spool.RunDir, isSameBoot);
+        routes.Restore();
+        var holder = new AddressHolder(new NeighbourProbe(), routes)
         {
             LinksOf = interfaces.Of,
             Found = (ip, link) => interfaces.Record([(ip, link)]),
@@ -61,11 +65,17 @@ internal sealed record ProtectionAssembly(
             GateProblem = Addresses.GateProblem,
             GuardsCrontabs = local.GuardsCrontabs,
             FenceProblem = Guard.FenceProblem,
-            // Only root can have these privileges.
-            Refused = Environment.IsPrivilegedProcess
-                ? Guard.Refused | (PacketSocket.IsAllowed ? Privileges.None : Privileges.RawSockets)
-                : Privileges.None,
+            Refused = Refused(),
         };
+    }
+
+    /// <summary>An ordinary user can get only locked memory, and needs it only as a service.</summary>
+    private Privileges Refused()
+    {
+        var memory = MemoryLock.IsRefused ? Privileges.LockedProgram : Privileges.None;
+        if (!Environment.IsPrivilegedProcess)
+            return DaemonPriority.IsOfService ? memory : Privileges.None;
+        return memory | Guard.Refused | (PacketSocket.IsAllowed ? Privileges.None : Privileges.RawSockets);
     }
 
     public ConnectionKeeper Connections(NodeIdentity identity, IPeerRequests peers, ILoggerFactory loggers) =>

@@ -31,5 +31,8 @@ public sealed class UnprivilegedStories
                 StringComparison.Ordinal
             )
         );
+        var health = Health.Of(status);
+        Assert.Equal(HealthLevel.Good, health.Level);
+        Assert.Contains(health.Sentences, s => s.Contains("while a disk hangs", StringComparison.Ordinal));
     }
 }

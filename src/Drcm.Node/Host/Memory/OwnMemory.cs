@@ -21,8 +21,6 @@ internal partial class OwnMemory
         _ = malloc_trim(0);
     }
 
-    public virtual void GivePagesBack() => ProgramPages.GiveBack();
-
     [LibraryImport("libc")]
     private static partial int getloadavg(out double load, int count);
 

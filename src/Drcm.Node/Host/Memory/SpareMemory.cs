@@ -51,13 +51,10 @@ internal sealed class SpareMemory(OwnMemory memory)
             memory.CollectYoung();
             _collected = _allocated;
         }
-        if (!isReturnDue)
-            return;
-        if (memory.HeapBytes > _kept + GrowthBytesMin)
+        if (isReturnDue && memory.HeapBytes > _kept + GrowthBytesMin)
         {
             memory.ShrinkHeap();
             _kept = memory.HeapBytes;
         }
-        memory.GivePagesBack();
     }
 }

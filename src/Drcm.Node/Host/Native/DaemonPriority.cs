@@ -10,7 +10,8 @@ namespace Drcm.Node.Host.Native;
 /// before a garbage collection, and sched_yield(2) gives way to no thread of a lower priority.</remarks>
 internal static unsafe partial class DaemonPriority
 {
-    /// <summary>The package sets it to <c>realtime</c>. Daemons of demonstrations and tests lack it.</summary>
+    /// <summary>Packages and images set it, to <c>realtime</c> for root. Daemons of demonstrations and tests lack
+    /// it.</summary>
     public const string Variable = "DRCM_PRIORITY";
 
     private const int Ordinary = 0;
@@ -24,6 +25,9 @@ internal static unsafe partial class DaemonPriority
 
     /// <summary>Time between two checks of the budget. Each one wakes an idle daemon.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A package or an image has started this daemon.</summary>
+    public static bool IsOfService => Environment.GetEnvironmentVariable(Variable) is not null;
 
     /// <summary>The daemon has asked for the priority, and the host allows it.</summary>
     public static bool IsGranted { get; private set; }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Drcm.Node.Host.Memory;
 using Drcm.Node.Host.Native;
 using Drcm.StateMachine.Views.Status;
 
@@ -11,8 +12,8 @@ internal static unsafe class GuardPrivileges
     private const int LockCurrent = 1;
     private const int LockFuture = 2;
 
-    /// <summary>Locks only pages that were used: the runtime reserves hundreds of megabytes that it never
-    /// uses.</summary>
+    /// <summary>Locks only pages that were used: the runtime reserves hundreds of megabytes that it never uses.
+    /// <see cref="MemoryLock"/> reads the code in.</summary>
     private const int LockOnFault = 4;
 
     /// <summary>SCHED_RR, which child processes do not inherit.</summary>
@@ -29,6 +30,7 @@ internal static unsafe class GuardPrivileges
         var reasons = new List<string>();
         if (RawPosix.LockMemory(LockCurrent | LockFuture | LockOnFault) != 0)
             Refuse(Privileges.LockedMemory, $"locked memory ({Why()})");
+        MemoryLock.TakeOnce();
         var priority = Priority;
         if (RawPosix.SetScheduler(0, RoundRobinNotInherited, &priority) != 0)
             Refuse(Privileges.RealTime, $"real-time priority ({Why()})");

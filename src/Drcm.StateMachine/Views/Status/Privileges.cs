@@ -18,6 +18,9 @@ public enum Privileges
 
     /// <summary>drcmd can send and receive frames of ARP and neighbour discovery.</summary>
     RawSockets = 8,
+
+    /// <summary>drcmd stays in memory, so it runs while the disks hang.</summary>
+    LockedProgram = 16,
 }
 
 /// <summary>A privilege that the host refuses to the answering node.</summary>
@@ -28,8 +31,11 @@ public sealed record RefusalLine(string What, string Effect, string Capability)
 {
     private const string LateGuard = "its guard may be late on a busy host";
 
+    /// <summary>The capability for locked memory. An ordinary user needs a higher limit instead.</summary>
+    public const string MemoryLock = "CAP_IPC_LOCK";
+
     /// <summary>Only privileges that matter on this node: those of the guard if it may own exclusive resources, raw
-    /// sockets if it may own addresses.</summary>
+    /// sockets if it may own addresses, and the daemon's own everywhere.</summary>
     public static ImmutableArray<RefusalLine> Of(Privileges refused, ClusterDefinition definition, NodeId self)
     {
         if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
@@ -41,7 +47,7 @@ public sealed record RefusalLine(string What, string Effect, string Capability)
             if (refused.HasFlag(Privileges.RealTime))
                 lines.Add(new RefusalLine("real-time priority", LateGuard, "CAP_SYS_NICE"));
             if (refused.HasFlag(Privileges.LockedMemory))
-                lines.Add(new RefusalLine("locked memory", LateGuard, "CAP_IPC_LOCK"));
+                lines.Add(new RefusalLine("locked memory", LateGuard, MemoryLock));
             if (refused.HasFlag(Privileges.LastToBeKilled))
                 lines.Add(
                     new RefusalLine(
@@ -51,6 +57,10 @@ public sealed record RefusalLine(string What, string Effect, string Capability)
                     )
                 );
         }
+        if (refused.HasFlag(Privileges.LockedProgram))
+            lines.Add(
+                new RefusalLine("its program locked in memory", "drcmd may stand still while a disk hangs", MemoryLock)
+            );
         if (refused.HasFlag(Privileges.RawSockets) && mine.Any(r => r is IpAddressDefinition))
             lines.Add(
                 new RefusalLine(

@@ -14,15 +14,15 @@ public sealed class SpareMemoryTests
     public SpareMemoryTests() => _spare = new SpareMemory(_memory);
 
     [Fact]
-    public void Look_IdleDaemon_ShrinksTheHeapOnceAndReturnsPagesEachMinute()
+    public void Look_IdleDaemon_ShrinksTheHeapOnce()
     {
-        Assert.Equal(["young", "heap", "pages", "young", "young"], Minute(bytesPerLook: 80 * KiB));
-        Assert.Equal(["young", "pages", "young", "young"], Minute(bytesPerLook: 80 * KiB));
+        Assert.Equal(["young", "heap", "young", "young"], Minute(bytesPerLook: 80 * KiB));
+        Assert.Equal(["young", "young", "young"], Minute(bytesPerLook: 80 * KiB));
     }
 
     [Fact]
     public void Look_BusyDaemon_LeavesYoungObjectsToTheRuntime() =>
-        Assert.Equal(["heap", "pages"], Minute(bytesPerLook: 4096 * KiB));
+        Assert.Equal(["heap"], Minute(bytesPerLook: 4096 * KiB));
 
     [Fact]
     public void Look_OverloadedHost_PausesTheDaemonOnlyWhenThatIsOver()
@@ -62,7 +62,5 @@ public sealed class SpareMemoryTests
         public override void CollectYoung() => Done.Add("young");
 
         public override void ShrinkHeap() => Done.Add("heap");
-
-        public override void GivePagesBack() => Done.Add("pages");
     }
 }

@@ -80,6 +80,7 @@ internal static class ProtectionFindings
                 [self],
                 $"{self} runs without {Words.List<string>([.. refusals.Select(r => r.What)])}: {refusals.Key}",
                 $"To change that, give its container {Words.List<string>([.. refusals.Select(r => r.Capability)])}"
+                    + (refusals.Any(r => r.Capability == RefusalLine.MemoryLock) ? ", and no memlock limit" : "")
             );
         }
     }
