@@ -90,7 +90,7 @@ internal static class DaemonHost
             ));
         builder.Services.AddHostedService(s => new HostWatch(
             identity.Id,
-            identity.Local.RunDir,
+            FileFacts.RealPath(identity.Local.RunDir),
             s.GetRequiredService<DaemonParts>().Loop,
             new ClockWait()
         ));

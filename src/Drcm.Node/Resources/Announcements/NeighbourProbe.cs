@@ -1,4 +1,3 @@
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Network;
@@ -66,15 +65,21 @@ internal sealed class NeighbourProbe
             ? string.Join(':', Enumerable.Range(0, hex.Length / 2).Select(i => hex.Substring(2 * i, 2)))
             : "";
 
-    /// <summary>Whether an interface of this host has the hardware address.</summary>
+    /// <summary>Whether an interface of this host has the hardware address. The runtime's list of interfaces would also
+    /// read files in /etc and /var.</summary>
     internal static bool IsOwn(ReadOnlySpan<byte> mac)
     {
-        foreach (var own in NetworkInterface.GetAllNetworkInterfaces())
+        const ushort getLink = 18;
+        const ushort attributeAddress = 1;
+        const int headerBytes = 16;
+        var (wanted, isFound) = (mac.ToArray(), false);
+        _ = RawNetlink.Dump(getLink, new byte[headerBytes], link =>
         {
-            if (mac.SequenceEqual(own.GetPhysicalAddress().GetAddressBytes()))
-                return true;
-        }
-        return false;
+            for (var attributes = new NetlinkAttributes(link[headerBytes..]); attributes.Next(); )
+                isFound |= attributes.Type == attributeAddress && attributes.Value.SequenceEqual(wanted);
+            return !isFound;
+        });
+        return isFound;
     }
 
     private void Run((string Device, PacketProtocol Protocol) place)

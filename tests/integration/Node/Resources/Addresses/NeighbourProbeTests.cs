@@ -11,6 +11,16 @@ public sealed class NeighbourProbeTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task IsOwn_MacOfThisHostAndOfAnother_TellsThemApart()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        await using var network = await TestNetwork.CreateAsync(1, TestContext.Current.CancellationToken);
+
+        Assert.True(network.Hosts[0].Within(() => NeighbourProbe.IsOwn([2, 0, 0, 0x88, 0, 11])));
+        Assert.False(network.Hosts[0].Within(() => NeighbourProbe.IsOwn([2, 0, 0, 0x88, 0, 12])));
+    }
+
     [Theory]
     [InlineData(10, 4)]
     [InlineData(20, 4)]
