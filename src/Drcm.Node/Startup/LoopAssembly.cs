@@ -78,6 +78,7 @@ internal sealed class LoopAssembly
         databases.Polled = database => loop.Notice((host, now) => host.DatabasePolled(now, database));
         databases.Running = (database, server) => exits.Follow(database, [server]);
         actions.Aliases.Changed = units => loop.Notice((host, _) => host.UnitsSeen(units));
+        actions.Answers.Missed = resource => loop.Notice((host, now) => host.Disturbed(now, resource));
         exits.Ended = resource =>
         {
             databases.LookAgain(resource);

@@ -45,6 +45,10 @@ public sealed record ActionRequest(
     /// <summary>For a start: no start or monitor has failed before it. A file system that is already mounted is then
     /// accepted as it is.</summary>
     public bool IsFirstTry { get; init; }
+
+    /// <summary>For a monitor: a process of the resource has ended, so somebody may just have started it again.
+    /// </summary>
+    public bool IsAfterEnd { get; init; }
 }
 
 public enum ActionOutcome
@@ -99,6 +103,10 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
 
     /// <summary>For a monitor that has succeeded: the service had crashed, and systemd has restarted it.</summary>
     public bool HasCrashed { get; init; }
+
+    /// <summary>For a start or monitor that has failed: the resource runs, but has failed several questions of its
+    /// option <c>answers</c>.</summary>
+    public bool IsUnanswered { get; init; }
 
     /// <summary>For a start or monitor that has succeeded: why the resource is degraded, or empty if its agent gives no
     /// reason. Null: it is not degraded.</summary>

@@ -251,6 +251,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
         // A changed row ends the pause after failures.
         if (isInForce && Row != row)
             NextTry = TimeSpan.Zero;
+        if (isInForce && Row.Answers != row.Answers)
+            NextMonitor = TimeSpan.Zero;
         Row = row;
         if (Started is not { } started)
             return;

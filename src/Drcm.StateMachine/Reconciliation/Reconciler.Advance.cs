@@ -356,6 +356,7 @@ public partial class Reconciler
         {
             Limit = limit,
             IsFirstTry = resource.FailuresInRow == 0,
+            IsAfterEnd = kind == ActionKind.Monitor && resource.HasEnded,
             IsAlone = kind != ActionKind.Look && (resource.Here.IsExclusive || resource.UsesExclusive),
         };
         _begun.Add(resource.Action);

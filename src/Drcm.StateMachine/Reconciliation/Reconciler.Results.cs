@@ -201,14 +201,17 @@ public partial class Reconciler
             PutBack(resource, now, result, effects);
             return;
         }
-        if (resource.Here is ApplicationDefinition { EnsureScript: "" } application)
+        // Somebody has restarted it meanwhile. The next monitor is due, and gives it the time for a start.
+        if (result.IsUnanswered && resource.HasEnded && !action.IsAfterEnd)
+            return;
+        if (resource.Here is ApplicationDefinition { EnsureScript: "" } application && !result.IsUnanswered)
         {
             FinishEnd(resource, application, now, action, result, effects);
             return;
         }
         resource.MonitorFailures++;
         var isBuiltIn = resource.Id.Kind.IsAlwaysExclusive() && resource.Here.Probe == ProbeKind.BuiltIn;
-        if (!isBuiltIn && !resource.HasEnded && resource.MonitorFailures < MonitorFailuresMax)
+        if (!isBuiltIn && !result.IsUnanswered && !resource.HasEnded && resource.MonitorFailures < MonitorFailuresMax)
         {
             if (now + MonitorAgain < resource.NextMonitor)
                 resource.NextMonitor = now + MonitorAgain;

@@ -58,6 +58,7 @@ public sealed class ChangedRowTests
         (typeof(ResourceDefinition), nameof(ResourceDefinition.With), "", "filesystem:disk", Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.Checks), "", "haproxy", Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.Needs), "", "service:db", Counts.AtOnce),
+        (typeof(ResourceDefinition), nameof(ResourceDefinition.Answers), "", "80", Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.Apart), "", "service:db", Counts.AtOnce),
         (
             typeof(ResourceDefinition),

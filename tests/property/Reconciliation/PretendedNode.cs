@@ -79,6 +79,9 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     public bool HasCrashed { get; set; }
 
+    /// <summary>A failure is that the resource does not answer.</summary>
+    public bool IsUnanswered { get; set; }
+
     /// <summary>Broken: the node does not know what is in maintenance.</summary>
     public bool ForgetsMaintenance { get; init; }
 
@@ -295,6 +298,7 @@ internal sealed class PretendedNode : IReconcilerEffects
             IsFinal = IsFinal || IsScriptMissing,
             IsFault = EndsByFault,
             HasCrashed = HasCrashed,
+            IsUnanswered = IsUnanswered,
         };
         _reconciler.Finish(Now, result, this);
         return true;

@@ -44,8 +44,8 @@ internal sealed partial class ActionExecutor
         workOf(request.Resource).Remember();
         Exits?.Forget(request.Resource.Id);
         _main.Crashes.Forget(request.Resource.Id);
-        Task<ActionResult> CallStopAsync() => CallAsync(request, ScriptAction.Stop, cancellationToken);
-        var result = await (Connections?.StopAsync(request.Resource, request.Token, CallStopAsync) ?? CallStopAsync());
+        Task<ActionResult> ByScriptAsync() => CallStopAsync(request, cancellationToken);
+        var result = await (Connections?.StopAsync(request.Resource, request.Token, ByScriptAsync) ?? ByScriptAsync());
         // Ends all groups at once: a stop has one time limit, however many processes are left.
         var grace = request.Limit is null ? LeftoverGrace : TimeSpan.Zero;
         var left = groups.Of(request.Resource.Id);

@@ -165,6 +165,8 @@ internal sealed partial class ActionExecutor(
                 ActionKind.Monitor => await MonitorAsync(request, killed.Token),
                 ActionKind.Look => await ProbeAsync(request, killed.Token),
             };
+            if (request.Kind is ActionKind.Start or ActionKind.Monitor)
+                result = await AwaitAnswerAsync(request, result, killed.Token);
             if (killed.IsCancellationRequested && request.Kind != ActionKind.Stop)
                 return result with { Outcome = ActionOutcome.Killed };
             if (request.Kind == ActionKind.Start && result.Outcome == ActionOutcome.Succeeded)

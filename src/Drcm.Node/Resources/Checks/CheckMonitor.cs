@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;

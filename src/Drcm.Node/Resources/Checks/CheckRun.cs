@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Clock;
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
 

@@ -1,5 +1,6 @@
 using Drcm.Node.Host.Native;
 using Drcm.Node.Resources.Actions;
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Resources.Checks;

@@ -1,3 +1,4 @@
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;

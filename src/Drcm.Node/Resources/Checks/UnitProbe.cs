@@ -1,3 +1,4 @@
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.Nodes;
 using Tmds.DBus.Protocol;
 

@@ -58,6 +58,27 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
     /// <summary>True if no process has to be started for a look.</summary>
     public bool IsBuiltIn => Kind is not (CheckKind.Ocf or CheckKind.Program);
 
+    /// <summary>The host that is asked over the network; null: none is.</summary>
+    public string? Host =>
+        Kind switch
+        {
+            CheckKind.Tcp => Endpoint(Of)?.Host,
+            CheckKind.Http => new Uri(Of).IdnHost,
+            _ => null,
+        };
+
+    /// <summary>The value of the option <c>answers</c>: a URL, <c>host:port</c>, or a port of this host. Null: the
+    /// text has another form.</summary>
+    public static CheckTarget? OfAnswers(string text)
+    {
+        if (IsUrl(text))
+            return text.Contains(' ', StringComparison.Ordinal) ? null : new(CheckKind.Http, text);
+        var endpoint = text.Contains(':', StringComparison.Ordinal) ? text : $"localhost:{text}";
+        return Uri.CheckHostName(Endpoint(endpoint)?.Host) == UriHostNameType.Unknown
+            ? null
+            : new(CheckKind.Tcp, endpoint);
+    }
+
     /// <summary>Null: the text has none of the <see cref="Forms"/>.</summary>
     public static CheckTarget? Parse(string text)
     {

@@ -40,12 +40,7 @@ internal static class CheckedHost
     /// <summary>A floating address that the check asks, and that moves with what needs the check.</summary>
     private static IpAddressDefinition? AskedAddress(ClusterDefinition definition, CheckDefinition check)
     {
-        var asked = CheckTarget.Parse(check.Target) switch
-        {
-            { Kind: CheckKind.Tcp, Of: var endpoint } => CheckTarget.Endpoint(endpoint)?.Host,
-            { Kind: CheckKind.Http, Of: var url } => new Uri(url).IdnHost,
-            _ => null,
-        };
+        var asked = CheckTarget.Parse(check.Target)?.Host;
         return asked is null || !Addresses.TryNormalize(asked, out var address)
             ? null
             : Topology

@@ -53,6 +53,7 @@ public static class CmConfigReader
             Alerts = alerts.Rows,
         };
         definition = new UseReader(options, sorted.Resources, groups, checks, bag).Read(definition);
+        AnswersCheck.Check(definition, options, bag);
         if (sections.Any(node => node.Site.Length > 0))
             definition = SiteCheck.WithRemoteNodes(definition);
         checks.ReportUnnamed();

@@ -160,6 +160,9 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         ImmutableArray<CmToken> values
     )
     {
+        // It would be taken for the script.
+        if (kind.Kind == ResourceKind.Service && values.Any(v => v.Text.StartsWith("answers=", StringComparison.Ordinal)))
+            return ("answers is an option, not a value of this row", $"write {id}, answers=... in [CM_OPTIONS]");
         if (values.Length < kind.FieldsMin || values.Length > kind.Fields.Length)
         {
             var wanted =

@@ -49,6 +49,7 @@ public sealed class PasswordTests
     [InlineData($"[CM_OPTIONS]\npostgres:shop, before_move={Url}, after_move=true", "postgres:shop")]
     [InlineData($"[CM_OPTIONS]\npostgres:shop, after_move={Url}", "postgres:shop")]
     [InlineData("[CM_OPTIONS]\napplication:app, status_program=ask --token hush", "application:app")]
+    [InlineData("[CM_OPTIONS]\napplication:app, answers=http://ann:hush@localhost/", "application:app")]
     [InlineData(Settings + "ssl_passphrase_command = echo hush", "CM_POSTGRES_SETTINGS")]
     public void Check_PasswordInAnOptionOrSetting_WarnsAndClosesTheFile(string rows, string whose)
     {

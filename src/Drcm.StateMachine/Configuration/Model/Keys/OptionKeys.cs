@@ -208,6 +208,21 @@ internal static class OptionKeys
             leftOut: "no",
             hasKey: HasRestart
         ),
+        Key(
+            "answers",
+            KeyTypes.Text with
+            {
+                Name = "URL, port or HOST:PORT",
+            },
+            new(_ => "", "nothing"),
+            r => r.Answers,
+            (r, value) => r with { Answers = value },
+            "Where a service or application has to answer. If it does not, drcm restarts it and counts a failure "
+                + "(docs/scripts.md).",
+            "service:web, answers=http://localhost/",
+            level: FeatureLevel.Sixth,
+            hasKey: HasAnswers
+        ),
         .. DatabaseKeys.All,
     ];
 
@@ -385,6 +400,27 @@ internal static class OptionKeys
                 "restart",
                 $"restart is for applications, and {resource.Id} is none",
                 "remove it; its script is called with watch, and a failed check starts it again"
+            );
+    }
+
+    /// <summary>No message repeats the value, because a password in a malformed URL cannot be found.</summary>
+    private static bool HasAnswers(KeyValues options, ResourceDefinition resource)
+    {
+        if (resource is not (ServiceDefinition or ApplicationDefinition))
+        {
+            return WithoutEffect(
+                options,
+                "answers",
+                $"answers is for services and applications, and {resource.Id} is neither",
+                "write it in the options row of the service"
+            );
+        }
+        return CheckTarget.OfAnswers(options.Find("answers")?.Text ?? "") is not null
+            || WithoutEffect(
+                options,
+                "answers",
+                $"answers of {resource.Id} is no URL or port",
+                "write for example answers=http://localhost/, answers=5432 or answers=127.0.0.1:5432"
             );
     }
 

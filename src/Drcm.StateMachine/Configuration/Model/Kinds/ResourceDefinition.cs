@@ -52,6 +52,10 @@ public abstract record ResourceDefinition
     /// <c>watch</c>.</summary>
     public ProbeKind Probe { get; init; }
 
+    /// <summary><c>answers</c>: the URL or port at which a service or application has to answer, as it is written
+    /// (<see cref="CheckTarget.OfAnswers"/>); empty if there is none.</summary>
+    public string Answers { get; init; } = "";
+
     /// <summary>What happens to a copy that was started without drcm. Only services and applications that answer
     /// <c>status</c> are checked for copies.</summary>
     public ForeignPolicy Foreign { get; init; }

@@ -1,4 +1,5 @@
 using Drcm.Node.Resources.Checks;
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Nodes;
 using Xunit;

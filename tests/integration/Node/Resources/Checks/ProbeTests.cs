@@ -4,6 +4,7 @@ using Drcm.Integration.Tests.Node.Service.Alerts;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Checks;
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;

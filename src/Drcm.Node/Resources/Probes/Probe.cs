@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Nodes;
 
-namespace Drcm.Node.Resources.Checks;
+namespace Drcm.Node.Resources.Probes;
 
 /// <summary>Looks at what one check is about, on this host.</summary>
 internal abstract class Probe : IDisposable

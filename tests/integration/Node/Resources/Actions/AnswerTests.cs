@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Drcm.Integration.Tests.Node.Service.Alerts;
+using Drcm.Node.Resources.Probes;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Reconciliation;
+using Drcm.TestHosts;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Resources.Actions;
+
+/// <summary>Starts, monitors and stops of a service with the option <c>answers</c>.</summary>
+public sealed class AnswerTests : IDisposable
+{
+    private static readonly TimeSpan Long = TimeSpan.FromHours(1);
+
+    private readonly ActionBench _bench = new();
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _bench.Dispose();
+
+    [Fact]
+    public async Task Monitor_OneAnswerIsBad_Succeeds()
+    {
+        using var server = new HttpCatcher();
+        var web = _bench.Service("true", "true") with { Answers = server.Url, MonitorTimeout = Long };
+
+        var monitor = _bench.RunAsync(web, ActionKind.Monitor);
+        await server.CatchAsync(500);
+        await server.CatchAsync(302);
+
+        Assert.Equal(ActionOutcome.Succeeded, (await monitor).Outcome);
+    }
+
+    [Fact]
+    public async Task Monitor_ConnectionsAreOnlyAccepted_FailsWithoutThePassword()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var web = _bench.Service("true", "true") with
+        {
+            Answers = $"http://ann:hush@{listener.LocalEndpoint}/",
+            MonitorTimeout = TimeSpan.FromSeconds(10),
+        };
+
+        var result = await _bench.RunAsync(web, ActionKind.Monitor);
+
+        Assert.Equal((ActionOutcome.Failed, true), (result.Outcome, result.IsUnanswered));
+        Assert.Equal($"http://ann:***@{listener.LocalEndpoint}/ does not answer within 1 s", result.Detail);
+    }
+
+    [Fact]
+    public async Task Start_ListensLaterThanAMonitorWaits_Succeeds()
+    {
+        var port = FreePort.Next();
+        using var listener = new TcpListener(IPAddress.Loopback, port);
+        var web = Slow(watch: $"touch {_bench.Directory["watched"]}") with { Answers = $"{port}" };
+
+        var start = _bench.RunAsync(web, ActionKind.Start);
+        await _bench.UntilThereAsync("watched");
+        Assert.False(start.IsCompleted);
+        listener.Start();
+
+        Assert.Equal(ActionOutcome.Succeeded, (await start).Outcome);
+    }
+
+    [Fact]
+    public async Task Start_CrashesBeforeItAnswers_FailsBeforeItsTimeout()
+    {
+        var web = Slow(watch: "echo crashed; exit 1") with { Answers = $"{FreePort.Next()}" };
+
+        Assert.EndsWith("crashed", (await _bench.RunAsync(web, ActionKind.Start)).Detail, StringComparison.Ordinal);
+    }
+
+    [Calm]
+    [Fact]
+    public async Task Stop_HungProcessIgnoresItsScript_IsKilled()
+    {
+        var pid = _bench.Directory["pid"];
+        var web = _bench.Service(
+            $"(trap '' TERM; exec sleep infinity) >/dev/null 2>&1 & echo $! >{pid}",
+            $"kill $(cat {pid}); while grep -qs '^State:.[^Z]' /proc/$(cat {pid})/status; do sleep 0.1; done"
+        ) with
+        {
+            MonitorTimeout = TimeSpan.FromSeconds(10),
+            StopTimeout = TimeSpan.FromSeconds(3),
+        };
+        await _bench.RunAsync(web, ActionKind.Start);
+        var monitor = await _bench.RunAsync(web with { Answers = $"{FreePort.Next()}" }, ActionKind.Monitor);
+
+        var stop = await _bench.RunAsync(web, ActionKind.Stop);
+
+        Assert.Equal((true, ActionOutcome.Succeeded), (monitor.IsUnanswered, stop.Outcome));
+    }
+
+    [Fact]
+    public async Task Lookup_NameServerIsSilent_TakesOneThreadAndNoneOfThePool()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var isBack = new TaskCompletionSource();
+        var onPool = new ConcurrentQueue<bool>();
+        var names = new NameLookup
+        {
+            KeepsAddresses = true,
+            Resolve = _ =>
+            {
+                onPool.Enqueue(Thread.CurrentThread.IsThreadPoolThread);
+                if (onPool.Count > 1)
+                    isBack.Task.Wait(Test);
+                return [IPAddress.Loopback];
+            },
+        };
+        using var probe = new TcpProbe($"web.invalid:{((IPEndPoint)listener.LocalEndpoint).Port}", names);
+
+        for (var i = 0; i < 4; i++)
+            Assert.Null((await probe.CheckAsync(Test)).Why);
+
+        await Wait.UntilAsync(() => onPool.Count > 1, Test);
+        Assert.Equal([false, false], onPool);
+        isBack.SetResult();
+    }
+
+    private ServiceDefinition Slow(string watch) =>
+        _bench.Service("true", "true", watch) with
+        {
+            StartTimeout = Long,
+            MonitorTimeout = TimeSpan.FromSeconds(10),
+        };
+}
