@@ -40,8 +40,9 @@ internal static class PingCommand
         if (node.HeardMs is not { } heard)
             return $"{node.Name} at {node.Address}: never heard";
         var ago = heard.ToString("0", CultureInfo.InvariantCulture);
+        var lost = node.LostPercent is { } percent ? $", {percent} % lost" : "";
         return node.Answers
-            ? $"{node.Name} at {node.Address}: heard {ago} ms ago"
+            ? $"{node.Name} at {node.Address}: heard {ago} ms ago{lost}"
             : $"{node.Name} at {node.Address}: silent for {ago} ms";
     }
 }

@@ -28,7 +28,11 @@ internal sealed class ViewRoutes(INodeView view)
             from node in status.Nodes
             where node.IsActive
             let answers = node.Name == self || node.HeardMs <= bound
-            select new PingLine(node.Name, node.Address, node.HeardMs, answers) { Paths = node.Paths };
+            select new PingLine(node.Name, node.Address, node.HeardMs, answers)
+            {
+                Paths = node.Paths,
+                LostPercent = answers ? LossLine.PercentWith(status, node) : null,
+            };
         return new PingAnswer(self, bound, [.. lines]);
     }
 

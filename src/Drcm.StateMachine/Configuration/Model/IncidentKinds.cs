@@ -83,6 +83,9 @@ public enum IncidentKind
 
     /// <summary>A node has set data aside that may exist nowhere else.</summary>
     SetAside,
+
+    /// <summary>A node, or the link between two nodes, keeps losing packets.</summary>
+    PacketLoss,
 }
 
 /// <summary>The kinds as words. <c>IncidentRow</c> has everything else.</summary>

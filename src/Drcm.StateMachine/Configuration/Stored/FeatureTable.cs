@@ -98,6 +98,9 @@ public static class FeatureTable
         new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))
         ),
+        new(FeatureLevel.Sixth, "packet-loss in the events of a row of [CM_ALERTS]", d =>
+            d.Alerts.Any(row => row.Events.Contains(IncidentKind.PacketLoss.Word()))
+        ),
         .. KindLayout
             .All.Where(k => k.Level > FeatureLevel.First)
             .Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),

@@ -26,6 +26,8 @@ internal sealed class LinkCounters
 
     public long Sent { get; set; }
 
+    public LossMeter Loss { get; } = new();
+
     /// <summary>Counts the first answer to a keep-alive, of any kind.</summary>
     public void Answer(TimeSpan now, TimeSpan roundTrip)
     {

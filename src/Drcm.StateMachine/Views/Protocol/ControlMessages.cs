@@ -71,6 +71,10 @@ public sealed record PingLine(string Name, string Address, double? HeardMs, bool
         get => field.IsDefault ? [] : field;
         init;
     } = [];
+
+    /// <summary>Share of the keep-alives between the two nodes that got no answer in about the last 30 s; null if it
+    /// is not measured.</summary>
+    public int? LostPercent { get; init; }
 }
 
 public sealed record VersionAnswer(string Node, string Version, int Protocol);

@@ -29,6 +29,14 @@ public sealed record ClusterStatus(
         init;
     } = [];
 
+    /// <summary>Links that have lost keep-alives recently, as the answering node and those that it hears have measured.
+    /// </summary>
+    public ImmutableArray<LossLine> Losses
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
+
     /// <summary>Peers that the answering node refused recently, or that refused it.</summary>
     public ImmutableArray<RefusedLine> Refused
     {

@@ -59,6 +59,7 @@ public static class StatusBuilder
                     )),
             ],
             Unfit = [.. UnfitNode.Of(state).Select(u => Unfit(definition, u))],
+            Losses = LossLine.Of(seen),
             LastHomes = LastHomeLine.Of(state),
             Alerts = AlertsStatus.Of(state, now),
             Violation = seen.Violation,

@@ -124,6 +124,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             .. SilenceFindings.Of(status),
             .. MountFindings.Of(status),
             .. DistanceFindings.Of(status),
+            .. LossFindings.Of(status),
             .. ReachFindings.OfCopies(status),
             .. ReachFindings.OfLinks(status),
             .. UnfitFindings.Of(status),
