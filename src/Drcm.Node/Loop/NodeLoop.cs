@@ -328,6 +328,8 @@ internal sealed partial class NodeLoop : IDisposable
             _secondPath.RouterFrom(_parts.Clock.Now, message.From, (SecondPathReason)datagram.Span[0]);
         else
             _secondPath.DatagramFrom(_parts.Clock.Now, message.From);
+        if (message is AnswerMessage answer && !isByRouter)
+            _core.CountAnswer(answer, path?.Own, path?.Other);
         if (path is not { } way || _parts.Udp.Paths.IsFirst(message, way))
             StepWith(isByRouter ? default : datagram, now => _core.Receive(now, message));
     }

@@ -102,6 +102,13 @@ public partial class NodeCore
     /// <summary>Losses and round trips of keep-alives, for every other node that receives them.</summary>
     public ImmutableArray<LinkFigures> Links(TimeSpan now) => _lease.Links(now);
 
+    /// <inheritdoc cref="LossMeter.Answer"/>
+    public void CountAnswer(AnswerMessage answer, IPAddress? own, IPAddress? other)
+    {
+        if (answer.ToIncarnation == _options.Incarnation && _lease.View.Peers.TryGetValue(answer.From, out var peer))
+            peer.Link.Loss.Answer(answer.KeepAliveSequence, own, other);
+    }
+
     /// <inheritdoc cref="PauseMeter.Take"/>
     public Pause? TakePause() => _lease.Pauses.Take();
 

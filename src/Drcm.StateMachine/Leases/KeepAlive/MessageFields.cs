@@ -144,6 +144,11 @@ internal static class MessageFields
             IsTroubleOver = f.HasMore(r?.IsTroubleOver == true) && f.Flag(r?.IsTroubleOver),
             Flushes = f.HasValue(r?.Flushes is not null) ? f.Part(r?.Flushes ?? default, Flushes) : null,
             CanGoAlone = f.HasMore(r?.CanGoAlone == true) && f.Flag(r?.CanGoAlone),
+            Losses = f.HasMore(r?.Losses.IsEmpty == false)
+                ? f.Parts(r?.Losses, LossReport.CountMax, static (ref f, l) =>
+                    new LossReport(f.Node(l.To), f.Number(l.Percent), f.Flag(l.IsLasting), f.Text(l.Network))
+                )
+                : [],
         };
 
     /// <summary>Cuts a longer release name of a later release: it is no reason to ignore the node.</summary>

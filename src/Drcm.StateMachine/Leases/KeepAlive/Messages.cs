@@ -211,6 +211,10 @@ public sealed record NodeReport
     /// <see cref="AddressReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<AddressReport> Addresses { get; init; } = [];
 
+    /// <summary>Nodes that have not answered all recent keep-alives; at most <see cref="LossReport.CountMax"/>. Only
+    /// the status uses it.</summary>
+    public ImmutableArray<LossReport> Losses { get; init; } = [];
+
     /// <summary>The default gateways that a node of a pair would ask, sorted; empty: none, or unknown.</summary>
     public string Gateways { get; init; } = "";
 

@@ -44,6 +44,7 @@ internal static class NodeReports
             Foreign = [],
             Triggers = [],
             Links = [],
+            Losses = [],
             Addresses = [],
             Unfit = [],
             Databases = [],

@@ -10,6 +10,7 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
     private readonly Dictionary<long, SentKeepAlive> _sent = [];
     private readonly Queue<long> _sentOrder = new();
     private readonly SlotTurns _slots = new();
+    private readonly PacketLosses _losses = new(view);
     private long _sequence;
 
     /// <summary>The node's own report. Until the node sets it, something may still run from an earlier run, so the node
@@ -37,6 +38,7 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
             Identity = view.Node.Identity,
             Epoch = view.OwnEpoch,
             Expiries = voter.Expiries(now),
+            Losses = _losses.At(now),
             Release = view.Node.Release,
             FormerStoodStillFor = view.Node.FormerStoodStillFor,
             Level = view.Node.Level,
@@ -56,6 +58,7 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
             _sent.Remove(_sentOrder.Dequeue());
         peer.SentAt = now;
         peer.Link.Sent++;
+        peer.Link.Loss.Send(now, sequence);
         o.Send(
             new KeepAliveMessage(
                 view.Node.Self,

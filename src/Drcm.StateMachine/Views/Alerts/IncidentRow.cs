@@ -264,6 +264,17 @@ internal sealed record IncidentRow(
                     ),
                 e => e.Node is null ? e.Passed : new($"the links of {e.Subject} work again")
             ),
+            IncidentKind.PacketLoss => new(
+                Warning,
+                30,
+                n =>
+                    new(
+                        "Check the cable, the card and the switch port. Clients may lose packets too, and drcm "
+                            + "moves nothing for that: put the node with the fault on standby.",
+                        [$"ssh {n.Subject} drcm ping", $"ssh {n.Subject} ip -s link"]
+                    ),
+                e => e.Node is null ? e.Passed : new($"{e.Subject} no longer loses packets")
+            ),
             IncidentKind.Unreachable => new(
                 Critical,
                 30,

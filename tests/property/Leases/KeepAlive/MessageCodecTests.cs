@@ -402,6 +402,7 @@ public sealed class MessageCodecTests
             IsTroubleOver = random.Chance(0.5),
             Flushes = random.Chance(0.5) ? new FlushReport(new(random.Below(9999)), new(random.Below(9999))) : null,
             CanGoAlone = random.Chance(0.5),
+            Losses = random.Chance(0.5) ? [] : [new(new NodeId("n2"), random.Below(101), true, AnyText(random, 15))],
             FormerStoodStillFor = new TimeSpan(random.Chance(0.5) ? AnyNumber(random) : 0),
             Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
             Disks =
