@@ -112,6 +112,11 @@ internal static class CheckCommand
         }
         else
             Print(terminal, path, findings, file.Definition, fencing, linux, distances);
+        if (!asJson && file.Definition is { } read && here is { } own)
+        {
+            var daemon = connect(Path.Combine(file.Local.RunDir, ControlProtocol.SocketName));
+            await SinglePath.AdviseAsync(terminal, read, own, linux, daemon, cancellationToken);
+        }
         return ExitCodeOf(findings);
     }
 

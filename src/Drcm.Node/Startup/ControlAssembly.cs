@@ -85,6 +85,13 @@ internal sealed class ControlAssembly
                     )
         );
 
+    public void AddNetworks()
+    {
+        var networks = new NetworksHandler(Identity.Id, Peers, () => Loop.State);
+        networks.Open();
+        Routes.Add<NetworksRequest>(async (_, _, stop) => new(Networks: await networks.AskAsync(stop)));
+    }
+
     public void AddKeys(KeyRotator rotator)
     {
         Routes.Add<RotateKeyRequest>((_, _, stop) => KeyAsync(rotator, "rotate", stop));

@@ -107,6 +107,7 @@ internal sealed class ServiceAssembly
         words.AddViews(_view, _forecasts);
         words.AddHistory(_node.Peers.History, Audit);
         words.AddTiming(Timing);
+        words.AddNetworks();
         words.AddKeys(Rotator);
         var dismissal = new Dismissal(identity.Id, log, _loop, ring);
         words.AddDismissal(dismissal);

@@ -1,6 +1,6 @@
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
-using Drcm.Node.Resources.Checks;
+using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;

@@ -71,6 +71,51 @@ public sealed class KeepAlivePathStories
         await cluster.NothingHasMovedAsync(before, cluster.Daemons[0], Test);
     }
 
+    [Fact]
+    public async Task SinglePath_AdvisedLinesApplied_TheClusterWorksWithoutItsFirstNetwork()
+    {
+        Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
+        var (address, numbers) = (TestNetwork.FloatingAddress(1), Enumerable.Range(1, 3).ToArray());
+        string TextOf(IEnumerable<string> lines) =>
+            $"[CM_SERVER]\nhttp_port = 0\n{ClusterTiming.Story.Lines}\n[CM_IPADDRS]\nweb, {address}, nodes=all\n"
+            + string.Concat(
+                lines.Zip(numbers, (line, n) => $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\n{line}\n")
+            );
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Story,
+            TextOf(numbers.Select(n => $"keep_alive_ip = {TestNetwork.KeepAliveAddress(n)}")),
+            _ => { },
+            Test,
+            isPair: true
+        );
+        var (owner, backup) = (cluster.Daemons[0], cluster.Daemons[1]);
+        var before = ClusterOfHosts.Tokens(await cluster.UntilAtHomeAsync(Test));
+        using var observer = new AddressObserver(cluster.Network, address);
+
+        var check = await backup.Host.RunAsync(
+            ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, "config", "check"],
+            Test
+        );
+        var advised = check.Output.Split('\n').Where(l => l.StartsWith("  keep_alive_ip", StringComparison.Ordinal));
+        Assert.Equal(numbers.Select(n => $"  keep_alive_ip = 10.89.0.1{n}, 10.88.0.1{n}  # node{n}"), advised);
+        var answer = await backup.Control.CommandAsync(new ConfigApplyRequest(TextOf(advised)), Test);
+        Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
+        await cluster.UntilAllAsync("both paths work", s => s.Nodes.Sum(n => n.Paths.Count(p => p.IsAlive)) == 4, Test);
+
+        foreach (var daemon in cluster.Daemons)
+            await ClusterOfHosts.RunSiteAsync(daemon.Host, "ip link set eth1 down", Test);
+        await cluster.UntilAllAsync(
+            "the first network has been dead for D, and the log has a leader",
+            s => s.Nodes.Sum(n => n.Paths.Count(p => p.IsAlive)) == 2 && s.Cluster.HasQuorum,
+            Test
+        );
+        await cluster.NothingHasMovedAsync(before, backup, Test);
+        TestRecord.InTime(observer.Changes.All(c => c.Holders is [_]), "the address was away");
+
+        await owner.PowerOffAsync(Test);
+        await cluster.UntilAllAsync("the address has failed over", s => ClusterOfHosts.IsWithout(s, owner.Name), Test);
+    }
+
     /// <summary>Whether the daemon has accepted the command. There may be an election first.</summary>
     private static async Task<bool> EnterMaintenanceAsync(HostDaemon daemon, CancellationToken cancellationToken)
     {

@@ -136,7 +136,7 @@ internal static class EveryKey
             trade, service:shop
             [CM_OPTIONS]
             cron:jobs, catch_up=once
-            service:site, foreign=stop
+            service:site, foreign=stop, answers=http://127.0.0.1:{port}/up
             postgres:orders, sync=always, replication_tls=verify-ca, replication_ca={program}
             application:worker, status_program={program} status, restart=always, stop_at_boot=yes
             ip:web, {AddressOptions}, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto

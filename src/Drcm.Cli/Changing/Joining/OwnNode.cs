@@ -89,6 +89,8 @@ internal sealed class OwnNode(Terminal terminal, string name, CmConfigFile file,
             Print("Router:", [arbitrator]);
         if (survival.HelpsMost.Length > 0)
             Print("What helps most:", [survival.HelpsMost]);
+        var daemon = NewHost.DaemonOf(file);
+        await SinglePath.AdviseAsync(terminal, definition, new NodeId(name), host, daemon, cancellationToken);
 
         void Print(string heading, ImmutableArray<string> clauses)
         {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Network;
+using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.History;
 
@@ -20,6 +21,9 @@ internal sealed class ControlClient(string socketPath, int? patience = null)
 
     public Task<PingAnswer> PingAsync(CancellationToken cancellationToken) =>
         OneAsync(new PingRequest(), a => a.Ping, cancellationToken);
+
+    public Task<NodeNetworks[]> NetworksAsync(CancellationToken cancellationToken) =>
+        OneAsync(new NetworksRequest(), a => a.Networks, cancellationToken);
 
     public Task<VersionAnswer> VersionAsync(CancellationToken cancellationToken) =>
         OneAsync(new VersionRequest(), a => a.Version, cancellationToken);

@@ -73,4 +73,7 @@ internal static class PeerKind
 
     /// <summary>What resources have logged on the node, for <c>drcm logs</c>.</summary>
     public const byte Logs = 53;
+
+    /// <summary>The permanent addresses of the node's host, for the advice of a second network.</summary>
+    public const byte Networks = 57;
 }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Actions;

@@ -72,7 +72,7 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
     public static CheckTarget? OfAnswers(string text)
     {
         if (IsUrl(text))
-            return text.Contains(' ', StringComparison.Ordinal) ? null : new(CheckKind.Http, text);
+            return Ascii.IsValid(new Uri(text).Host) && !text.Contains(' ') ? new(CheckKind.Http, text) : null;
         var endpoint = text.Contains(':', StringComparison.Ordinal) ? text : $"localhost:{text}";
         return Uri.CheckHostName(Endpoint(endpoint)?.Host) == UriHostNameType.Unknown
             ? null

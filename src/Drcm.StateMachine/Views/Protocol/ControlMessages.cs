@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
@@ -46,7 +47,8 @@ public sealed record ControlAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Invitation? Invitation = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TimingAdvice? Timing = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] NodeLogs? Logs = null
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] NodeLogs? Logs = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] NodeNetworks[]? Networks = null
 )
 {
     public static ControlAnswer End { get; } = new(Done: true);

@@ -27,6 +27,8 @@ public static partial class ControlProtocol
 
     public const string Ping = "ping";
 
+    public const string Networks = "networks";
+
     public const string Timing = "timing";
 
     public const string VersionCommand = "version";

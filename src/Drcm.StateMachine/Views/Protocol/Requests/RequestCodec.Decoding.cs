@@ -40,6 +40,7 @@ public static partial class RequestCodec
         {
             ControlProtocol.Status => new StatusRequest(),
             ControlProtocol.Ping => new PingRequest(),
+            ControlProtocol.Networks => new NetworksRequest(),
             ControlProtocol.VersionCommand => new VersionRequest(),
             ControlProtocol.State => new StateRequest(),
             ControlProtocol.Events => new EventsRequest(

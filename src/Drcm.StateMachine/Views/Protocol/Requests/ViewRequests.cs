@@ -8,6 +8,9 @@ public sealed record StatusRequest() : ControlRequest(ControlProtocol.Status);
 /// <summary>A request for the nodes that the answering node can reach.</summary>
 public sealed record PingRequest() : ControlRequest(ControlProtocol.Ping);
 
+/// <summary>A request for the permanent addresses of all nodes that can be reached.</summary>
+public sealed record NetworksRequest() : ControlRequest(ControlProtocol.Networks);
+
 /// <summary>A request for the measured pauses, and the timing that suits them.</summary>
 /// <param name="Since">Earlier pauses are left out.</param>
 public sealed record TimingRequest(DateTimeOffset? Since = null) : ControlRequest(ControlProtocol.Timing);
