@@ -13,6 +13,9 @@ namespace Drcm.Integration.Tests.Stories;
 [Timed]
 public sealed class KeepAlivePathStories
 {
+    private const string DropFirstNetwork =
+        "nft 'table inet away { chain in { type filter hook input priority 0; iif eth1 drop; }; }'";
+
     private static readonly string First = TestNetwork.KeepAliveAddress(1);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -103,7 +106,7 @@ public sealed class KeepAlivePathStories
         await cluster.UntilAllAsync("both paths work", s => s.Nodes.Sum(n => n.Paths.Count(p => p.IsAlive)) == 4, Test);
 
         foreach (var daemon in cluster.Daemons)
-            await ClusterOfHosts.RunSiteAsync(daemon.Host, "ip link set eth1 down", Test);
+            await ClusterOfHosts.RunSiteAsync(daemon.Host, DropFirstNetwork, Test);
         await cluster.UntilAllAsync(
             "the first network has been dead for D, and the log has a leader",
             s => s.Nodes.Sum(n => n.Paths.Count(p => p.IsAlive)) == 2 && s.Cluster.HasQuorum,

@@ -13,7 +13,8 @@ public sealed class PacketLossStories
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public Task BadCable_OfTheOwner_EveryNodeNamesIt() => RunAsync(3, bad: 1, "node1 loses packets", waitsForEnd: false);
+    public Task BadCable_OfTheOwner_EveryNodeNamesIt() =>
+        RunAsync(3, bad: 1, "node1 loses packets", waitsForEnd: false);
 
     [Full]
     [Theory]
@@ -52,6 +53,15 @@ public sealed class PacketLossStories
         Assert.InRange(ping.Nodes[bad - 1].LostPercent ?? 0, 5, 90);
         if (!waitsForEnd)
             return;
+        await cluster.UntilAllAsync(
+            "it has stayed while all measurements were renewed",
+            s =>
+            {
+                Assert.StartsWith(what, Loss(s), StringComparison.Ordinal);
+                return cluster.Network.Now - began > TimeSpan.FromSeconds(45);
+            },
+            Test
+        );
         await cluster.Network.HealAsync(Test);
         await cluster.UntilAllAsync("the finding has ended", s => Loss(s) is null, Test);
     }

@@ -44,8 +44,8 @@ internal sealed class AnswerMonitor
         var began = Stopwatch.GetTimestamp();
         for (var pause = PauseFirst; await AskAsync(resource, cancellationToken) is { } why; )
         {
-            // A timer may end a question slightly early.
-            if (Stopwatch.GetElapsedTime(began) + PauseFirst >= LimitOf(resource) * 2)
+            // A pause of this host may have used up the time of the first question. A timer may end one early.
+            if (pause > PauseFirst && Stopwatch.GetElapsedTime(began) + PauseFirst >= LimitOf(resource) * 2)
                 return why;
             await Task.Delay(pause, cancellationToken);
             pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;

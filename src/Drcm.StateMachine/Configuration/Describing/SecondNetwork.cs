@@ -43,9 +43,10 @@ public sealed record SecondNetwork(IPNetwork Network, ImmutableArray<(NodeDefini
             where known.TrueForAll(host => host.Spare.ContainsKey(network))
             // Hosts with the same address there cannot be in one network.
             where known.DistinctBy(host => host.Spare[network]).Count() == known.Count
-            orderby IsAnyIn(network, nodes.SelectMany(n => n.KeepAliveAddresses)) descending,
-                IsAnyIn(network, floating) descending,
-                network.ToString()
+            orderby IsAnyIn(network, nodes.SelectMany(n => n.KeepAliveAddresses)) descending, IsAnyIn(
+                network,
+                floating
+            ) descending, network.ToString()
             select new SecondNetwork(network, [.. nodes.Where(HasOnePath).Select(n => (n, AddressOf(n, network)))]);
         return shared.FirstOrDefault();
 

@@ -161,7 +161,10 @@ internal sealed class ResourceRows(DiagnosticBag bag)
     )
     {
         // It would be taken for the script.
-        if (kind.Kind == ResourceKind.Service && values.Any(v => v.Text.StartsWith("answers=", StringComparison.Ordinal)))
+        if (
+            kind.Kind == ResourceKind.Service
+            && values.Any(v => v.Text.StartsWith("answers=", StringComparison.Ordinal))
+        )
             return ("answers is an option, not a value of this row", $"write {id}, answers=... in [CM_OPTIONS]");
         if (values.Length < kind.FieldsMin || values.Length > kind.Fields.Length)
         {

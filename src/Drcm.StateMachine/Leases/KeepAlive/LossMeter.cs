@@ -80,7 +80,8 @@ internal sealed class LossMeter
     private (int Percent, int Gaps, TimeSpan First, TimeSpan Last) Over(int path, TimeSpan cut)
     {
         var (answered, lost, gaps, before) = (0, 0, 0, -1);
-        TimeSpan first = default, last = default;
+        TimeSpan first = default,
+            last = default;
         for (var i = 0; i < _sent.Count; i++)
         {
             if ((_sent[i].AnsweredOver & (1u << path)) == 0)

@@ -26,8 +26,7 @@ internal sealed class PacketLosses(LeaseView view)
             return _reports;
         _due = now + Interval;
         var window = TimeOrder.Latest(WindowLeast, view.CalmPace * WindowPaces);
-        return _reports =
-        [
+        return _reports = [
             .. view
                 .Peers.Values.Select(peer => peer.Link.Loss.Judge(now, window, peer.Id))
                 .OfType<LossReport>()

@@ -35,6 +35,31 @@ public sealed class JoinStories
     }
 
     [Fact]
+    public async Task Join_HostsShareASecondNetwork_PrintsTheLinesThatUseIt()
+    {
+        await using var site = await JoinSite.StartAsync(2, JoinSite.File);
+        for (var n = 1; n <= 2; n++)
+        {
+            await site.MustAsync(
+                n,
+                $"""
+                ip link add eth1 up type veth peer name far; ip link set far up
+                ip address add 10.77.0.{n}/24 dev eth1
+                ip address add 10.1.0.{n}/24 dev eth1 valid_lft 900 preferred_lft 900
+                """
+            );
+        }
+
+        var said = await site.MustAsync(2, await site.InviteAsync());
+
+        Assert.Contains(
+            "  keep_alive_ip = 10.88.0.11, 10.77.0.1  # node1\n  keep_alive_ip = 10.88.0.12, 10.77.0.2  # node2\n",
+            said,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public async Task Init_SeveralAddressesOrAFileOrNoStart_LeavesNothing()
     {
         await using var site = await JoinSite.StartAsync(1, file: null);

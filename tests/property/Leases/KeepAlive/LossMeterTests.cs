@@ -50,8 +50,7 @@ public sealed class LossMeterTests
     {
         var random = new SplitMix64(1);
 
-        var seen = Run(100, 2, (second, path) =>
-            fault switch
+        var seen = Run(100, 2, (second, path) => fault switch
             {
                 "death" => second >= 60,
                 "restart" => second is >= 60 and < 70,
@@ -59,8 +58,7 @@ public sealed class LossMeterTests
                 "burst" => second is >= 60 and < 65 && random.Below(100) < 50,
                 "a few" => random.Below(100) < 2,
                 _ => second >= 60 && path == 1,
-            }
-        );
+            });
 
         Assert.DoesNotContain(seen, loss => loss?.IsLasting == true);
     }

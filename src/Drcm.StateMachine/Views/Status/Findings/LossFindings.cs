@@ -35,7 +35,8 @@ internal static class LossFindings
         if (links.FindAll(link => link.IsLasting) is not [_, ..] rest)
             yield break;
         ImmutableArray<string> ends = [.. up.Where(node => rest.Exists(link => link.Has(node)))];
-        yield return Lost(ends, $"{Names(ends)} lose packets between them", rest, "their cables, cards and switches");
+        var what = $"{Names(ends[..^1])} and {ends[^1]} lose packets between them";
+        yield return Lost(ends, what, rest, "their cables, cards and switches");
 
         bool IsToBlame(string node) =>
             partners[node].Count > 1 && partners[node].All(other => partners[other].Count < partners[node].Count);

@@ -5,7 +5,7 @@ using Drcm.StateMachine.Configuration.Stored;
 using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
-namespace Drcm.Property.Tests.Configuration;
+namespace Drcm.Property.Tests.Configuration.HostChecks;
 
 /// <summary>The option <c>answers</c> in cm.cfg.</summary>
 public sealed class AnswersTests

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Xunit;
 
-namespace Drcm.Property.Tests.Configuration;
+namespace Drcm.Property.Tests.Configuration.Describing;
 
 /// <summary>Three nodes with keep-alives in 10.1.0.0/24 on eth1. In the addresses, N is the number of the host.
 /// </summary>
