@@ -266,7 +266,7 @@ internal sealed record IncidentRow(
             ),
             IncidentKind.PacketLoss => new(
                 Warning,
-                30,
+                Takeover,
                 n =>
                     new(
                         "Check the cable, the card and the switch port. Clients may lose packets too, and drcm "
