@@ -23,7 +23,7 @@ record() {
 for k in 1 2 3 4; do install_on $k; done
 
 counted 'first cluster' 8 first_cluster
-record 'first cluster, lines of cm.cfg' "$(first_rows | wc -l)" 6
+record 'first cluster, lines of cm.cfg' "$(first_rows | wc -l)" 8
 until_healthy
 until_served_by n1
 served_since=$(on 1 systemctl show --property=ActiveEnterTimestampMonotonic nginx)

@@ -100,12 +100,8 @@ own_script() {
 }
 
 hanging_service() {
-    shown docs/scripts.md "Restart a service that runs but does not answer" | put /etc/drcm/resources/web.sh 1
+    # README's rows have the option.
     first_file
-    edit 1 /etc/drcm/cm.cfg 's|^web, nginx$|&, /etc/drcm/resources/web.sh|'
-    typed 1 'drcm config apply /etc/drcm/cm.cfg --with-files' 'n2 has got'
-    typed 1 'drcm resource restart service:web --wait'
-    until_served_by n1
     typed 1 'pkill -STOP -x nginx'
     until_true $patience "the test has failed" holds true on 3 drcm events tail --type resource.failed
     until_served_by n1
