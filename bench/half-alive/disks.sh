@@ -1,0 +1,63 @@
+# shellcheck shell=bash disable=SC2154
+# A disk for each host, which can be slow, pause or fail. It has all that the host has written, including the programs
+# of drcm and keepalived. The system's libraries are not on it.
+
+# Even if this script is killed, a fault ends after these seconds.
+fault_limit=120
+
+# The folder of this machine with all that host K has written.
+folder_of() { dirname "$(<"$work/upper$1")"; }
+
+# find_folder K: the host is on.
+find_folder() {
+    local options
+    options=$(on "$1" findmnt -no OPTIONS /)
+    [[ $options =~ upperdir=([^,]+),workdir=([^,]+) && ${BASH_REMATCH[1]%/*} = "${BASH_REMATCH[2]%/*}" &&
+        -d ${BASH_REMATCH[1]} ]] || broken "the root of host $1 is no overlay of this machine"
+    echo "${BASH_REMATCH[1]}" >"$work/upper$1"
+}
+
+# save_disk K: the host is off. Each later disk starts as a copy of this one.
+save_disk() { mkfs.ext4 -q -N 20000 -J size=32 -E lazy_itable_init=0 -d "$(folder_of "$1")" "$work/image$1" 1G; }
+
+# insert_disk K: the host is off.
+insert_disk() {
+    local disk=$work/disk$1
+    mkdir "$disk"
+    cp --sparse=always "$work/image$1" "$disk/image"
+    setsid python3 -S "$root/tests/chaos/Disks/disk.py" "$disk/image" "$disk" 3>&- &
+    echo $! >"$disk/server"
+    must 30 "host $1 gets a disk" test -s "$disk/device"
+    mount -o loop,errors=remount-ro "$disk/device" "$(folder_of "$1")"
+}
+
+# remove_disk K: the host is off. Another host that is on keeps the mounts, and so the server.
+remove_disk() {
+    local disk=$work/disk$1
+    [[ -d $disk ]] || return 0
+    umount --lazy "$(folder_of "$1")" || true
+    umount --lazy "$disk/device" || true
+    within 10 is_unserved "$disk" || kill "$(<"$disk/server")" || true
+    rm -rf --one-file-system "$disk"
+} 2>/dev/null
+is_unserved() { ! grep -qF "$1" "/proc/$(<"$1/server")/cmdline"; }
+
+# harm_disks "K..." pause | fail | slow MILLISECONDS
+harm_disks() {
+    local k
+    for k in $1; do echo "$2 $((EPOCHSECONDS + fault_limit)) ${3:+${3}e-3}" >"$work/disk$k/fault"; done
+}
+
+heal_disks() {
+    local fault
+    for fault in "$work"/disk?/fault; do [[ ! -e $fault ]] || : >"$fault"; done
+}
+
+# keep_logs FOLDER
+keep_logs() {
+    local k
+    heal_disks
+    mkdir -p "$1"
+    cp "$work"/{output,answers.*} "$1" || true
+    for k in 1 2 3; do cp "$(<"$work/upper$k")/var/log/drcm/drcm.log" "$1/n$k.log" || true; done
+} 2>/dev/null
