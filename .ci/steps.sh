@@ -15,7 +15,7 @@ budgets=()
 # What tests would skip without.
 tools=(iproute2 nftables util-linux procps iputils-ping kmod e2fsprogs tzdata curl make man-db shellcheck
     gcc libc6-dev dpkg-dev rpm prometheus chromium rsync openssh-server opensmtpd postgresql resource-agents
-    nginx mariadb-server redis-server bird2 jq apparmor systemd psmisc pgbackrest pgbouncer acl attr)
+    nginx mariadb-server redis-server bird2 jq apparmor systemd psmisc pgbackrest pgbouncer acl attr python3)
 
 minutes() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 

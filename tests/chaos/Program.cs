@@ -1,12 +1,14 @@
 using Drcm.Chaos;
 using Drcm.Chaos.Broken;
 using Drcm.Chaos.Databases;
+using Drcm.Chaos.Disks;
 using Drcm.Chaos.Pairs;
 using Drcm.TestHosts;
 
 const string usage = """
     Usage: Drcm.Chaos [--minutes M] [--hosts 3|5] [--seed N] [--fast | --longer-lease] [--json] [--break NAME]
            Drcm.Chaos two-nodes [--only PART]... [--fast] [--write FILE]
+           Drcm.Chaos disks [--minutes M] [--hosts 2|3|5] [--seed N]
            Drcm.Chaos database [--moves N] [--mount-seconds S]
            Drcm.Chaos postgres [--minutes M] [--seed N] [--only KIND]...
 
@@ -49,6 +51,8 @@ switch (args)
 {
     case [PairProgram.Verb, .. var rest]:
         return await PairProgram.RunAsync(rest, end.Token);
+    case [DiskProgram.Verb, .. var rest]:
+        return await DiskProgram.RunAsync(rest, end.Token);
     case [DatabaseProgram.Verb, .. var rest]:
         return await DatabaseProgram.RunAsync(rest, end.Token);
     case [CopiesProgram.Verb, .. var rest]:

@@ -8,9 +8,9 @@ namespace Drcm.TestHosts;
 public sealed record ToolResult(int ExitCode, string Output);
 
 /// <summary>Runs commands of the machine: ip, nft, nsenter.</summary>
-internal static class Tool
+public static class Tool
 {
-    internal static async Task<ToolResult> RunAsync(
+    public static async Task<ToolResult> RunAsync(
         IReadOnlyList<string> argv,
         string input,
         CancellationToken cancellationToken
@@ -43,7 +43,7 @@ internal static class Tool
     }
 
     /// <exception cref="InvalidOperationException">The command did not exit with 0.</exception>
-    internal static async Task MustAsync(IReadOnlyList<string> argv, string input, CancellationToken cancellationToken)
+    public static async Task MustAsync(IReadOnlyList<string> argv, string input, CancellationToken cancellationToken)
     {
         var result = await RunAsync(argv, input, cancellationToken);
         if (result.ExitCode != 0)

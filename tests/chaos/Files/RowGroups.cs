@@ -12,7 +12,7 @@ internal static class RowGroups
 
     public static IPAddress Front { get; } = TestNetwork.FloatingAddress(1);
 
-    private static IPAddress Custom { get; } = TestNetwork.FloatingAddress(2);
+    public static IPAddress Custom { get; } = TestNetwork.FloatingAddress(2);
 
     public static Sight[] Address { get; } = Sight.Address(Front, "address");
 
