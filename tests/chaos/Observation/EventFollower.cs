@@ -87,7 +87,10 @@ internal sealed class EventFollower : IAsyncDisposable
         }
         var has = lines.ToLookup(l => (l.Index, l.Ordinal));
         // A node that was restored from a snapshot does not have the events before it.
-        var first = lines.Count == 0 ? 0 : lines[0].Index;
+        var first = lines
+            .Where(IsGap)
+            .Select(gap => gap.Index + 1)
+            .LastOrDefault(lines.Count == 0 ? 0 : lines[0].Index);
         foreach (
             var line in _reported
                 .Values.Where(l => l.Index >= first && l.Index <= applied)
@@ -101,11 +104,16 @@ internal sealed class EventFollower : IAsyncDisposable
 
     private void Keep(string node, EventLine line)
     {
+        if (IsGap(line))
+            return;
         if (_reported.TryAdd((line.Index, line.Ordinal), line))
             _story.Tell(_cluster.Network.Now, Show(line));
         else if (_reported[(line.Index, line.Ordinal)] is var known && known != line)
             _contradictions.Enqueue($"{node} reported {Show(line)}, another {Show(known)}");
     }
+
+    /// <summary>Such a line is no committed event: each node writes its own.</summary>
+    private static bool IsGap(EventLine line) => line.Event == EventLines.GapName;
 
     private static string Show(EventLine line) =>
         FormattableString.Invariant(
