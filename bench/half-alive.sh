@@ -2,7 +2,7 @@
 # half-alive.sh PACKAGE [ROW...]: drcm and keepalived on the same hosts, whose disks, networks and services half work.
 # Prints a table of what a client saw of both. Without a ROW, all rows run.
 # Needs root, FUSE, loop devices, python3, jq and libpq. DRCM_HOSTS names the program that makes the hosts:
-# see half-alive/hosts.sh. Rows that miss their goal leave the daemons' logs in artifacts/half-alive, or DRCM_RESULTS.
+# see half-alive/hosts.sh. Each row leaves the daemons' logs in artifacts/half-alive, or DRCM_RESULTS.
 # Exit code: 0 all goals are met; 1 one is missed; 2 usage, or a row could not be set up.
 # shellcheck disable=SC2317 # rows and traps call functions by their names
 set -euo pipefail
@@ -19,10 +19,10 @@ rows=(
     'full-run row_full_run'
     'network row_network'
     'clock row_clock'
-    'primary-fails row_database primary fail'
-    'primary-hangs row_database primary pause'
-    'replica-fails row_database replica fail'
-    'replica-hangs row_database replica pause'
+    'primary-fails row_database primary fails'
+    'primary-hangs row_database primary hangs'
+    'replica-fails row_database replica fails'
+    'replica-hangs row_database replica hangs'
     'loss row_loss'
     'nginx row_nginx'
     'boot-alone row_boot_alone'
@@ -91,7 +91,7 @@ end_group() {
 }
 
 run_row() {
-    rm -rf "$work"/{missed,broken} "${results:?}/$name"
+    rm -rf "$work"/{missed,broken,answers.*} "${results:?}/$name"
     apart "$@"
     if ((code != 0)); then
         line "$name" "the setup failed: $(cat "$work/broken")" '' '' '' FAILED
@@ -99,7 +99,7 @@ run_row() {
     elif [[ -e $work/missed ]]; then
         ((verdict == 2)) || verdict=1
     fi
-    [[ $code = 0 && ! -e $work/missed ]] || keep_logs "$results/$name"
+    keep_logs "$results/$name"
     switch_off
 }
 
@@ -125,5 +125,5 @@ for row in "${rows[@]}"; do
 done
 printf '\n%s. Times are seconds without an answer. The run took %s s, and ended at a load of %s.\n' \
     "$(<"$work/versions")" $SECONDS "$(cut -d ' ' -f 1 /proc/loadavg)"
-((verdict == 0)) || echo "The logs of the rows that missed their goal are in $results."
+echo "The logs of each row are in $results."
 exit $verdict

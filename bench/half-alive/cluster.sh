@@ -39,13 +39,13 @@ vrrp_instance web {
 END
 }
 
-# configure "K..." LINES [NODE-LINE]: writes $work/cm.cfg. The LINES continue the section [CM_SERVER].
+# configure "K..." LINES: writes $work/cm.cfg. The LINES continue the section [CM_SERVER].
 configure() {
     local k
     printf '[CM_SERVER]\n%s\n' "$2"
     for k in $1; do
         printf '[CM_NODE]\nnodename = n%s\nhostname = %s\n' "$k" "$(on "$k" uname -n)"
-        printf 'keep_alive_ip = %s\n%s\n' "${keep_alive_net:-$net}.1$k" "${3-}"
+        printf 'keep_alive_ip = %s\n' "${keep_alive_net:-$net}.1$k"
     done
 } >"$work/cm.cfg"
 
@@ -58,7 +58,7 @@ drop_if_refused() {
     # Warnings have another code.
     ((code == 1)) || return 0
     sed -i "/$1/d" "$work/cm.cfg"
-    without=", without $1"
+    without=", without $1="
 }
 
 # start_both "K..."

@@ -22,19 +22,24 @@ save_disk() { mkfs.ext4 -q -N 20000 -J size=32 -E lazy_itable_init=0 -d "$(folde
 
 # insert_disk K: the host is off.
 insert_disk() {
-    local disk=$work/disk$1
+    local disk=$work/disk$1 loop
     mkdir "$disk"
     cp --sparse=always "$work/image$1" "$disk/image"
     setsid python3 -S "$root/tests/chaos/Disks/disk.py" "$disk/image" "$disk" 3>&- &
     echo $! >"$disk/server"
     must 30 "host $1 gets a disk" test -s "$disk/device"
     mount -o loop,errors=remount-ro "$disk/device" "$(folder_of "$1")"
+    # As on a usual disk. A loop device reads megabytes ahead, and the kernel caches them in large pieces.
+    loop=$(findmnt -no SOURCE --mountpoint "$(folder_of "$1")")
+    echo "$(blockdev --getra "$loop") $loop" >"$disk/read-ahead"
+    blockdev --setra 256 "$loop"
 }
 
 # remove_disk K: the host is off. Another host that is on keeps the mounts, and so the server.
 remove_disk() {
     local disk=$work/disk$1
     [[ -d $disk ]] || return 0
+    xargs blockdev --setra <"$disk/read-ahead" || true
     umount --lazy "$(folder_of "$1")" || true
     umount --lazy "$disk/device" || true
     within 10 is_unserved "$disk" || kill "$(<"$disk/server")" || true
@@ -42,10 +47,16 @@ remove_disk() {
 } 2>/dev/null
 is_unserved() { ! grep -qF "$1" "/proc/$(<"$1/server")/cmdline"; }
 
-# harm_disks "K..." pause | fail | slow MILLISECONDS
+# harm_disks "K..." pause | slow MILLISECONDS
 harm_disks() {
     local k
     for k in $1; do echo "$2 $((EPOCHSECONDS + fault_limit)) ${3:+${3}e-3}" >"$work/disk$k/fault"; done
+}
+
+# fail_disk K: from now on, every read and write is an I/O error, and what was not flushed is lost (FS_IOC_SHUTDOWN).
+fail_disk() {
+    python3 -S -c 'import fcntl, os, struct, sys
+fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587D, struct.pack("I", 2))' "$(folder_of "$1")"
 }
 
 heal_disks() {

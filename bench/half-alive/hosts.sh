@@ -4,7 +4,7 @@
 #   HOSTS ip K | loss K PERCENT
 # The root of a host has to be an overlay, whose upperdir and workdir are in one folder of this machine for each host.
 
-net=$("$hosts" ip 1)
+net=$("$hosts" ip 1) || refuse "$0: DRCM_HOSTS names no program that makes hosts"
 net=${net%.*}
 router=$net.1
 declare -A address=([drcm]=$net.100 [keepalived]=$net.101)

@@ -23,12 +23,22 @@ row_very_slow_disks() {
 }
 has_new_leader() { answers_again || status_has 2 '.cluster.leader | IN("n2", "n3")'; }
 
+# uncache K: those parts of both programs that no process has mapped leave the page cache, as after a backup.
+uncache() {
+    local file
+    for file in /usr/lib/drcm/drcmd /usr/sbin/keepalived; do
+        shell "sync $file; dd if=$file iflag=nocache count=0 status=none" "$1"
+    done
+}
+
 row_pause() {
-    three_nodes
-    # What no process has mapped leaves the page cache, as after a backup.
-    # shellcheck disable=SC2016 # The host expands it.
-    each '1 2 3' shell 'for file in /usr/lib/drcm/drcmd /usr/sbin/keepalived; do
-        sync $file; dd if=$file iflag=nocache count=0 status=none; done'
+    switch_on '1 2 3'
+    configure '1 2 3' "$checked_address"
+    # A file that was read as a whole is cached in large pieces, and one mapped page would keep each of them.
+    each '1 2 3' uncache
+    start_both '1 2 3'
+    until_at_home
+    each '1 2 3' uncache
     ping_both
     harm_disks '1 2 3' pause
     sleep 30

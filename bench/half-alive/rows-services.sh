@@ -28,16 +28,15 @@ shop, postgres:shop, ip:shop, nodes=all"
     until_pair_is_ready
 }
 
-# row_database primary|replica fail|pause
+# row_database primary|replica fails|hangs
 row_database() {
-    local sick=1 well=2 fault=fails lost=0 seen
+    local sick=1 well=2 lost=0 seen
     [[ $1 = primary ]] || sick=2 well=1
-    [[ $2 = fail ]] || fault=hangs
     database_pair
     commit_rows
     ask keepalived ping
     begin
-    harm_disks $sick "$2"
+    if [[ $2 = fails ]]; then fail_disk $sick; else harm_disks $sick pause; fi
     # Commits that were under way do not count.
     sleep 2
     end_when_answered 23
@@ -48,7 +47,7 @@ row_database() {
         lost=$(awk '$2 == "ok" { print $3 }' "$work/answers.drcm" | sort | comm -23 - "$work/stored" | wc -l)
         seen+="; $lost commits lost"
     fi
-    result "PostgreSQL on two nodes: the $1's disk $fault" "$seen" "$(seen keepalived) (no database)" \
+    result "PostgreSQL on two nodes: the $1's disk $2" "$seen" "$(seen keepalived) (no database)" \
         'under 15 s; no commit lost' has_all_commits_within 15
 }
 has_all_commits_within() { ((lost == 0)) && is_silent_below "$1"; }
@@ -64,7 +63,7 @@ start_nginx_beside() {
 row_nginx() {
     switch_on '1 2 3'
     each '1 2 3' start_nginx_beside
-    # drcm tests nginx as often as keepalived does.
+    # With the default start_timeout, each restart would wait a minute for a good answer.
     configure '1 2 3' "[CM_IPADDRS]
 web, ${address[drcm]}
 [CM_SERVICES]
@@ -72,7 +71,7 @@ web, nginx
 [CM_GROUPS]
 web, ip:web, service:web, nodes=all
 [CM_OPTIONS]
-service:web, answers=http://localhost/" 'services_check = 1'
+service:web, answers=http://localhost/, start_timeout=5"
     drop_if_refused answers
     start_both '1 2 3'
     until_at_home
@@ -82,7 +81,8 @@ service:web, answers=http://localhost/" 'services_check = 1'
     begin
     on 1 systemctl kill -s STOP nginx nginx-beside
     nginx_result 'nginx hangs once' restarted is_served_by_n1
-    on 1 systemctl kill -s CONT nginx nginx-beside
+    # drcm may have stopped its nginx.
+    on 1 systemctl kill -s CONT nginx-beside nginx || true
 
     until_at_home
     begin
