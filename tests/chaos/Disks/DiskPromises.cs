@@ -21,7 +21,7 @@ internal sealed class DiskPromises(DiskCluster hosts, ResourceObserver watch, Ac
     /// <summary>For a pair whose one node cannot write.</summary>
     private static readonly TimeSpan HandoverLimit = TimeSpan.FromSeconds(15);
 
-    /// <summary>Disks are fast enough for several writes between two power cuts, and each write takes a while.</summary>
+    /// <summary>Short enough for writes between two power cuts, and long enough for a cut to hit one.</summary>
     private static readonly TimeSpan FlushBeforePowerCuts = TimeSpan.FromMilliseconds(80);
 
     private readonly List<string> _broken = [];
