@@ -24,7 +24,8 @@ switch (args)
 }
 
 const string usage = """
-    Usage: Drcm.Simulation log --seeds A..B [--members 3|5] [--parallel N] [--change-members] [--break NAME] [--json]
+    Usage: Drcm.Simulation log --seeds A..B [--members 2|3|5] [--parallel N] [--change-members] [--disk-faults]
+                               [--slow-elections] [--break NAME] [--json]
            Drcm.Simulation linear --help
            Drcm.Simulation cluster --help
            Drcm.Simulation databases --help
@@ -32,20 +33,15 @@ const string usage = """
 
     Runs clusters of the real log on a simulated network and simulated disks, one for each seed, under cuts, crashes,
     losses of power and full disks, and checks what it promises. --change-members: members lose their disks as well,
-    are taken out and added again. --break NAME has it misbehave (--break list names how). Exit code 0: no violation;
-    1: a violation; 2: usage.
+    are taken out and added again. --disk-faults: disks also become slow, pause, and fail to flush.
+    --slow-elections: instead, each seed is one story of slow disks with the default times, and demands a leader in
+    time. Seeds 1 to 24 take seconds, and 25 to 38 up to a minute; they mostly wait, so use --parallel 24.
+    --break NAME has it misbehave (--break list names how). Exit code 0: no violation; 1: a violation; 2: usage.
     --break all takes each in turn and wants it caught. Exit code 0: each was; 1: one was not.
     """;
 
-var (first, last, members, parallel, breakName, changesMembers, json) = (
-    0,
-    0,
-    3,
-    Environment.ProcessorCount * 2,
-    (string?)null,
-    false,
-    false
-);
+var (first, last, members, parallel, breakName) = (0, 0, 3, Environment.ProcessorCount * 2, (string?)null);
+var (changesMembers, hasDiskFaults, hasSlowElections, json) = (false, false, false, false);
 if (args is not ["log", ..])
 {
     return Usage();
@@ -60,6 +56,12 @@ for (var i = 1; i < args.Length; i++)
             break;
         case "--change-members":
             changesMembers = true;
+            break;
+        case "--disk-faults":
+            hasDiskFaults = true;
+            break;
+        case "--slow-elections":
+            hasSlowElections = true;
             break;
         case "--seeds"
             when ++i < args.Length
@@ -84,15 +86,22 @@ if (breakName == "list")
     return 0;
 }
 
+LogPlan plan = new(members, parallel)
+{
+    Break = breakName,
+    ChangesMembers = changesMembers,
+    HasDiskFaults = hasDiskFaults,
+    HasSlowElections = hasSlowElections,
+};
 await using var ownRun = await TestRun.BeginAsync(CancellationToken.None);
 if (breakName == "all" && last > 0)
 {
-    return await LogSimulation.CatchAllAsync(first, last, members, parallel);
+    return await LogSimulation.CatchAllAsync(first, last, plan);
 }
 
 return last == 0
     ? Usage()
-    : await LogSimulation.RunAsync(first, last, members, parallel, breakName, changesMembers, json);
+    : await LogSimulation.RunAsync(first, last, plan, json);
 
 static bool TryRead(string text, out int number) =>
     int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

@@ -88,7 +88,7 @@ internal sealed class Faults(
     private async Task CrashAsync(SimMember member, bool losesPower)
     {
         history.Note(losesPower ? $"{member.Name} loses power" : $"{member.Name} is killed");
-        End(member, losesPower);
+        member.End(losesPower);
         await member.StopAsync();
     }
 
@@ -97,29 +97,13 @@ internal sealed class Faults(
         history.Note("all lose power");
         foreach (var member in members)
         {
-            End(member, losesPower: true);
+            member.End(losesPower: true);
         }
 
         foreach (var member in members)
         {
             await member.StopAsync();
         }
-    }
-
-    /// <summary>Ends the process of a member: nothing that it still does reaches the disk or the other
-    /// members.</summary>
-    private void End(SimMember member, bool losesPower)
-    {
-        if (losesPower)
-        {
-            member.Disk.LosePower();
-        }
-        else
-        {
-            member.Disk.EndProcess();
-        }
-
-        network.Leave(member.Name);
     }
 
     private static async Task IgnoringTheEndAsync(Func<Task> action)

@@ -5,15 +5,7 @@ namespace Drcm.Simulation.Log;
 
 /// <summary>One cluster, its faults and its clients, from one seed. The order of the faults comes from the seed;
 /// threads and timers are real, so a run is not repeated exactly.</summary>
-/// <param name="changesMembers">Members lose their disks and are replaced.</param>
-internal sealed class LogRun(
-    int seed,
-    int memberCount,
-    Func<IReplicatedLog, IReplicatedLog> wrap,
-    bool flushesLie,
-    bool changesMembers,
-    bool forgetsTheDisk
-)
+internal sealed class LogRun(int seed, LogPlan plan) : ILogRun
 {
     private const int Proposers = 3;
     private static readonly TimeSpan ChaosTime = TimeSpan.FromMilliseconds(900);
@@ -29,27 +21,28 @@ internal sealed class LogRun(
     private readonly Random _random = new(seed);
     private readonly List<SimMember> _members = [];
     private MemberChanges? _changes;
+    private DiskFaults? _diskFaults;
     private int _number;
 
     public History History { get; } = new();
 
-    /// <summary>The machine was too busy to tell whether there is progress after the faults.</summary>
     public bool IsInconclusive { get; private set; }
 
-    /// <summary>Members added or taken out.</summary>
     public int MemberChanges => _changes?.Committed ?? 0;
+
+    private bool ForgetsTheDisk => plan.Break == Breaks.ForgetsTheDisk;
 
     public async Task RunAsync()
     {
         var root = Directory.CreateTempSubdirectory("drcm-simulation-");
-        var names = Enumerable.Range(0, memberCount).Select(i => ((char)('a' + i)).ToString()).ToArray();
+        var names = Enumerable.Range(0, plan.Members).Select(i => ((char)('a' + i)).ToString()).ToArray();
         var network = new SimNetwork(_random.Next(), names);
         try
         {
             foreach (var name in names)
             {
-                var disk = new SimDisk(new Random(_random.Next())) { FlushesLie = flushesLie };
-                _members.Add(new(name, network, disk, Path.Combine(root.FullName, name), History, wrap));
+                var disk = new SimDisk(new Random(_random.Next())) { FlushesLie = plan.Break == Breaks.FlushesLie };
+                _members.Add(new(name, network, disk, Path.Combine(root.FullName, name), History, plan.Wrap));
             }
 
             await Task.WhenAll(_members.Select(m => m.StartAsync()));
@@ -73,12 +66,14 @@ internal sealed class LogRun(
             .Append(AskForBarriersAsync(new Random(_random.Next()), chaos.Token))
             .ToArray();
         var end = Stopwatch.GetTimestamp() + (long)(ChaosTime.TotalSeconds * Stopwatch.Frequency);
-        _changes = changesMembers || forgetsTheDisk ? new(_random, network, _members, History, forgetsTheDisk) : null;
+        _changes = plan.ChangesMembers || ForgetsTheDisk ? new(_random, network, _members, History, ForgetsTheDisk) : null;
         Faults faults = new(_random, network, _members, History, _changes);
+        _diskFaults = plan.HasDiskFaults ? new(new Random(~seed), _members, History) : null;
         while (Stopwatch.GetTimestamp() < end)
         {
             await Task.Delay(_random.Next(10, 80), CancellationToken.None);
             await faults.NextAsync(chaos.Token);
+            await (_diskFaults?.NextAsync() ?? Task.CompletedTask);
         }
 
         await chaos.CancelAsync();
@@ -89,6 +84,7 @@ internal sealed class LogRun(
     {
         History.Note("everything is mended");
         network.Heal();
+        await (_diskFaults?.HealAsync() ?? Task.CompletedTask);
         foreach (var member in _members)
         {
             member.Disk.IsFull = member.Disk.RefusesOnce = false;
@@ -135,7 +131,7 @@ internal sealed class LogRun(
     /// <summary>Ends when an append is acknowledged and every member has read it.</summary>
     private async Task ProgressAsync(CancellationToken cancellationToken)
     {
-        if (_changes is not null && !forgetsTheDisk)
+        if (_changes is not null && !ForgetsTheDisk)
         {
             await _changes.CompleteAsync(CommitAsync, cancellationToken);
         }

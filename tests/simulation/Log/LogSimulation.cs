@@ -9,20 +9,12 @@ internal static class LogSimulation
     private const int StoryLines = 220;
 
     /// <returns>0: no violation. 1: at least one.</returns>
-    public static async Task<int> RunAsync(
-        int first,
-        int last,
-        int members,
-        int parallel,
-        string? breakName,
-        bool changesMembers,
-        bool json
-    )
+    public static async Task<int> RunAsync(int first, int last, LogPlan plan, bool json)
     {
         var started = Stopwatch.GetTimestamp();
         var (runs, inconclusive, acknowledged, terms, changes) = (0, 0, 0L, 0L, 0L);
         List<(int Seed, History History)> failed = [];
-        await RunUntilCaughtAsync(first, last, members, parallel, breakName, changesMembers, (seed, run) =>
+        await RunUntilCaughtAsync(first, last, plan, (seed, run) =>
         {
             runs++;
             inconclusive += run.IsInconclusive ? 1 : 0;
@@ -43,7 +35,7 @@ internal static class LogSimulation
                     new
                     {
                         simulation = "log",
-                        @break = breakName,
+                        @break = plan.Break,
                         firstSeed = first,
                         lastSeed = last,
                         runs,
@@ -63,7 +55,7 @@ internal static class LogSimulation
             Console.WriteLine(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"log: {runs} runs of {members} members, seeds {first} to {last}, {acknowledged} appends "
+                    $"log: {runs} runs of {(plan.HasSlowElections ? "2 to 5" : plan.Members)} members, seeds {first} to {last}, {acknowledged} appends "
                         + $"acknowledged, {terms} terms, {changes} changes of the members, {failed.Count} with "
                         + $"violations, {inconclusive} on too busy a machine to tell progress, {seconds:0} s"
                 )
@@ -75,13 +67,13 @@ internal static class LogSimulation
 
     /// <summary>Runs each broken variant until its first violation.</summary>
     /// <returns>0: every variant was caught. 1: at least one was not.</returns>
-    public static async Task<int> CatchAllAsync(int first, int last, int members, int parallel)
+    public static async Task<int> CatchAllAsync(int first, int last, LogPlan plan)
     {
         var missed = 0;
         foreach (var breakName in Breaks.All.Keys)
         {
             var (runs, caught) = (0, "");
-            await RunUntilCaughtAsync(first, last, members, parallel, breakName, changesMembers: false, (_, run) =>
+            await RunUntilCaughtAsync(first, last, new(plan.Members, plan.Parallel) { Break = breakName }, (_, run) =>
             {
                 runs++;
                 caught = caught.Length == 0 && run.History.Violations.Count > 0 ? run.History.Violations[0] : caught;
@@ -100,32 +92,16 @@ internal static class LogSimulation
 
     /// <summary>Executes several runs at a time, and reports them one by one. No run starts after a
     /// violation.</summary>
-    private static async Task RunUntilCaughtAsync(
-        int first,
-        int last,
-        int members,
-        int parallel,
-        string? breakName,
-        bool changesMembers,
-        Action<int, LogRun> ended
-    )
+    private static async Task RunUntilCaughtAsync(int first, int last, LogPlan plan, Action<int, ILogRun> ended)
     {
-        var wrap = breakName is null ? l => l : Breaks.All[breakName];
         var sync = new Lock();
         using var found = new CancellationTokenSource();
-        var limits = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = found.Token };
+        var limits = new ParallelOptions { MaxDegreeOfParallelism = plan.Parallel, CancellationToken = found.Token };
         try
         {
             await Parallel.ForEachAsync(Enumerable.Range(first, last - first + 1), limits, async (seed, _) =>
             {
-                var run = new LogRun(
-                    seed,
-                    members,
-                    wrap,
-                    breakName == Breaks.FlushesLie,
-                    changesMembers,
-                    breakName == Breaks.ForgetsTheDisk
-                );
+                var run = plan.RunOf(seed);
                 await run.RunAsync();
                 lock (sync)
                 {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Drcm.Consensus.Storage;
 
 namespace Drcm.Simulation.Log;
@@ -14,6 +15,7 @@ internal sealed class SimDisk(Random random)
     private Dictionary<string, Data> _flushedNames = new(StringComparer.Ordinal);
     private readonly Queue<string> _story = new();
     private int _life;
+    private long _pausedUntil;
 
     /// <summary>The newest operations, to explain a violation.</summary>
     public IReadOnlyList<string> Story
@@ -35,6 +37,20 @@ internal sealed class SimDisk(Random random)
 
     /// <summary>Broken variant: flushes report success and do nothing.</summary>
     public bool FlushesLie { get; set; }
+
+    /// <summary>How long each flush takes. A power loss during that time loses the data.</summary>
+    public TimeSpan FlushTime { get; set; }
+
+    /// <summary>The next flush of a file fails. As in Linux, its data stay readable, and no later flush stores
+    /// them.</summary>
+    public bool FailsOneFlush { get; set; }
+
+    /// <summary>A flush of the present process has failed, so that process has to end.</summary>
+    public bool HasFailedFlush { get; private set; }
+
+    /// <summary>No flush ends for this time. Zero ends a pause.</summary>
+    public void Pause(TimeSpan time) =>
+        Volatile.Write(ref _pausedUntil, Stopwatch.GetTimestamp() + (long)(time.TotalSeconds * Stopwatch.Frequency));
 
     /// <summary>The process ends: open files cannot be used any more, what was written stays.</summary>
     public void EndProcess()
@@ -88,8 +104,21 @@ internal sealed class SimDisk(Random random)
     {
         lock (_sync)
         {
-            RefusesOnce = false;
+            RefusesOnce = FailsOneFlush = HasFailedFlush = false;
             return new SimFiles(this, _life);
+        }
+    }
+
+    /// <summary>Blocks the thread as a flush does, until the disk has finished or the process has ended.</summary>
+    private void TakeTime(int life)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (
+            Volatile.Read(ref _life) == life
+            && (Stopwatch.GetElapsedTime(began) < FlushTime || Stopwatch.GetTimestamp() < Volatile.Read(ref _pausedUntil))
+        )
+        {
+            Thread.Sleep(2);
         }
     }
 
@@ -165,6 +194,7 @@ internal sealed class SimDisk(Random random)
 
         public void FlushDirectory(string directory)
         {
+            disk.TakeTime(life);
             lock (disk._sync)
             {
                 Change("flush directory");
@@ -243,6 +273,8 @@ internal sealed class SimDisk(Random random)
             Persist(_dirty, Length);
             _dirty.Clear();
         }
+
+        public void FailFlush() => _dirty.Clear();
 
         public void LosePower(Random random)
         {
@@ -331,9 +363,18 @@ internal sealed class SimDisk(Random random)
 
         public void Flush()
         {
+            disk.TakeTime(life);
             lock (disk._sync)
             {
                 ThrowIfUnusable();
+                if (disk.FailsOneFlush)
+                {
+                    (disk.FailsOneFlush, disk.HasFailedFlush) = (false, true);
+                    disk.Tell($"fail to flush {System.IO.Path.GetFileName(path)}");
+                    data.FailFlush();
+                    throw new FlushFailedException($"{path}: Input/output error");
+                }
+
                 disk.Tell($"flush {System.IO.Path.GetFileName(path)}");
                 if (!disk.FlushesLie)
                 {

@@ -30,6 +30,9 @@ internal sealed class SimMember(
 
     public string Name => name;
 
+    /// <summary>Changes the options of each start.</summary>
+    public Func<DotNextLogOptions, DotNextLogOptions> Adjust { get; init; } = o => o;
+
     public SimDisk Disk => disk;
 
     /// <summary>Set after the member's disk was replaced: it waits to be added.</summary>
@@ -64,8 +67,7 @@ internal sealed class SimMember(
     {
         _stop.Dispose();
         _stop = new();
-        DotNextLog engine = new(
-            new()
+        DotNextLogOptions options = new()
             {
                 Self = name,
                 Members = JoinFloor is null
@@ -87,9 +89,8 @@ internal sealed class SimMember(
                     RetryMax = TimeSpan.FromMilliseconds(50),
                 },
                 Transport = o => new SimTransport(network, o.Self, o.Times.Connect),
-            },
-            NullLogger.Instance
-        );
+            };
+        DotNextLog engine = new(Adjust(options), NullLogger.Instance);
         engine.Requests.Serve(RequestKinds.Join, (_, _) =>
             ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(engine.LastIndex))
         );
@@ -118,6 +119,22 @@ internal sealed class SimMember(
 
         _following = FollowAsync(log, _stop.Token);
         _watching = WatchAsync(log, _stop.Token);
+    }
+
+    /// <summary>Ends the process: nothing that it still does reaches the disk or the other members. Call
+    /// <see cref="StopAsync"/> afterwards.</summary>
+    public void End(bool losesPower)
+    {
+        if (losesPower)
+        {
+            disk.LosePower();
+        }
+        else
+        {
+            disk.EndProcess();
+        }
+
+        network.Leave(name);
     }
 
     public async Task StopAsync()
