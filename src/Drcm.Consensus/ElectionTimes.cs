@@ -6,8 +6,8 @@ namespace Drcm.Consensus;
 /// two is divided among the members, so that they do not compete. A member grants its vote only after its own
 /// timeout.</param>
 /// <param name="Heartbeat">Interval between the leader's heartbeats.</param>
-/// <param name="Request">Longest wait for a member's answer, including its flush. An election waits this long for a
-/// frozen member.</param>
+/// <param name="Request">Longest wait for a member's answer, unless it reports that its disk is slow. An election waits
+/// this long for a frozen member.</param>
 /// <param name="Connect">Longest wait for a connection. An election waits this long for a member whose host is
 /// gone.</param>
 public sealed record ElectionTimes(

@@ -99,9 +99,7 @@ if (breakName == "all" && last > 0)
     return await LogSimulation.CatchAllAsync(first, last, plan);
 }
 
-return last == 0
-    ? Usage()
-    : await LogSimulation.RunAsync(first, last, plan, json);
+return last == 0 ? Usage() : await LogSimulation.RunAsync(first, last, plan, json);
 
 static bool TryRead(string text, out int number) =>
     int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

@@ -8,9 +8,24 @@ internal sealed partial class EntryStore
     private static readonly TimeSpan Forever = Timeout.InfiniteTimeSpan;
     private readonly AutoResetEvent _wake = new(false);
     private readonly IndexWaiters _waiters = new();
+    private readonly Queue<Task> _changes = new();
     private List<StoredEntry> _gathered = [];
     private List<StoredEntry> _writing = [];
     private bool _isClosed;
+
+    /// <summary>Calls a method of this store that flushes on the writer's thread.</summary>
+    public Task RunAsync(Action change)
+    {
+        var task = new Task(change, TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_sync)
+        {
+            ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed), this);
+            _changes.Enqueue(task);
+            _wake.Set();
+        }
+
+        return task;
+    }
 
     /// <summary>Runs on the writer's own thread, so that a flush blocks nothing else.</summary>
     private void WriteUntilClosed()
@@ -20,7 +35,29 @@ internal sealed partial class EntryStore
         {
             _wake.WaitOne(pause);
             pause = TryRecover() ? Forever : NextRetry();
-            while (WriteGathered()) { }
+            do
+            {
+                RunChanges();
+            } while (WriteGathered());
+        }
+
+        // These fail, because the store is closed.
+        RunChanges();
+    }
+
+    private void RunChanges()
+    {
+        while (Next() is { } change)
+        {
+            change.RunSynchronously(TaskScheduler.Default);
+        }
+
+        Task? Next()
+        {
+            lock (_sync)
+            {
+                return _changes.TryDequeue(out var next) ? next : null;
+            }
         }
     }
 

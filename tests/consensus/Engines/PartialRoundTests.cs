@@ -3,6 +3,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using Drcm.Consensus.Engines.DotNext;
 using Drcm.Consensus.Storage;
 using Drcm.Consensus.Tests.Storage;
+using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Engines;
 
@@ -25,7 +26,12 @@ public sealed class PartialRoundTests
             store.Append(1, EntryKind.Ordinary, null, new byte[] { 1 });
         }
 
-        await using var log = new EngineLog(Directory.CreateTempSubdirectory("drcm-log-").FullName, store, new(""));
+        await using var log = new EngineLog(
+            Directory.CreateTempSubdirectory("drcm-log-").FullName,
+            store,
+            new(""),
+            UntoldWaits.Disks
+        );
         var answer = await ((IAuditTrail<IRaftLogEntry>)log).ReadAsync(
             new Sender(),
             from,
@@ -43,7 +49,12 @@ public sealed class PartialRoundTests
         using var directory = new StoreDirectory();
         var store = directory.Open();
         store.Install(new(10, 1, new byte[] { 1 }));
-        await using var log = new EngineLog(Directory.CreateTempSubdirectory("drcm-log-").FullName, store, new(""));
+        await using var log = new EngineLog(
+            Directory.CreateTempSubdirectory("drcm-log-").FullName,
+            store,
+            new(""),
+            UntoldWaits.Disks
+        );
         var answer = await ((IAuditTrail<IRaftLogEntry>)log).ReadAsync(
             new Sender(HeartbeatResult.Rejected),
             1,

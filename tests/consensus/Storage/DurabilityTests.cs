@@ -69,15 +69,14 @@ public sealed class DurabilityTests : IDisposable
     {
         await using var log = Open(out var state);
         _directory.Files.FlushesLie = flushesLie;
-        var member = DotNext.Net.Cluster.ClusterMemberId.FromEndPoint(
-            new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 1)
-        );
+        var member = MemberAt(1);
         for (var term = 1; term <= 20; term++)
         {
             switch (term % 3)
             {
                 case 0:
                     await state.IncrementTermAsync(member, TestContext.Current.CancellationToken);
+                    await log.OwnVoteStoredAsync(TestContext.Current.CancellationToken);
                     break;
                 case 1:
                     await state.UpdateTermAsync(state.Term + 1, true, TestContext.Current.CancellationToken);
@@ -91,6 +90,30 @@ public sealed class DurabilityTests : IDisposable
         }
 
         Assert.Equal(!flushesLie, EveryAnswerFollowsAFlush("vote"));
+    }
+
+    /// <summary>A candidate asks the others during that flush. It leads only after it has appended an entry.</summary>
+    [Fact]
+    public async Task Stand_OwnVoteIsNotFlushedYet_NoOtherVoteNoEntryAndNoHeartbeatCounts()
+    {
+        using var limit = new Limit();
+        using var disk = new ManualResetEventSlim();
+        await using var log = Open(out var state);
+        var (self, other) = (MemberAt(1), MemberAt(2));
+        _directory.Files.BeforeFlush = () => disk.Wait(limit.Token);
+
+        var term = await state.IncrementTermAsync(self, limit.Token);
+        var first = state.AppendAsync(Entry(term), limit.Token).AsTask();
+        var heartbeat = state.AppendAsync(ILogEntryProducer<BinaryLogEntry>.Empty, 1, true, limit.Token).AsTask();
+        var (isAnyDone, mayVoteAgain) = (first.IsCompleted || heartbeat.IsCompleted, state.IsVotedFor(other));
+        var (termMeanwhile, lastMeanwhile) = (state.Term, state.LastEntryIndex);
+        disk.Set();
+
+        Assert.Equal((false, false, term, 0), (isAnyDone, mayVoteAgain, termMeanwhile, lastMeanwhile));
+        Assert.Equal(1, await first);
+        await heartbeat;
+        _directory.Files.BeforeFlush = null;
+        await state.CommitAsync(1, limit.Token);
     }
 
     [Fact]
@@ -158,11 +181,15 @@ public sealed class DurabilityTests : IDisposable
         var log = new EngineLog(
             _directory.Path,
             EntryStore.Open(new() { Directory = _directory.Path }, _directory.Files),
-            new(_directory.Path)
+            new(_directory.Path),
+            UntoldWaits.Disks
         );
         state = log;
         return log;
     }
+
+    private static DotNext.Net.Cluster.ClusterMemberId MemberAt(int port) =>
+        DotNext.Net.Cluster.ClusterMemberId.FromEndPoint(new IPEndPoint(IPAddress.Loopback, port));
 
     private static BinaryLogEntry Entry(long term) =>
         new() { Term = term, Content = EntryFrame.Write(LogVersion.Any, Guid.NewGuid(), "payload"u8) };

@@ -20,6 +20,9 @@ internal sealed class WatchedFiles : IStoreFiles
     /// <summary>If set, every flush of a file throws this exception.</summary>
     public Func<Exception>? FlushFails { get; set; }
 
+    /// <summary>Called before every flush of a file; may block.</summary>
+    public Action? BeforeFlush { get; set; }
+
     /// <summary>If set, a flush reports success but does nothing.</summary>
     public bool FlushesLie { get; set; }
 
@@ -109,6 +112,7 @@ internal sealed class WatchedFiles : IStoreFiles
 
         public void Flush()
         {
+            owner.BeforeFlush?.Invoke();
             if (owner.FlushFails is { } fails)
             {
                 throw fails();

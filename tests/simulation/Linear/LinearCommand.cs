@@ -51,9 +51,9 @@ internal static class LinearCommand
         return await LinearProof.RunAsync(seed, runs, members, TimeSpan.FromSeconds(seconds), breakName, json);
     }
 
-    /// <summary>All broken variants but the disk that ignores flushes: that one shows only at a loss of power, which
-    /// cannot happen to a process alone.</summary>
-    private static IEnumerable<string> Names => Breaks.All.Keys.Where(n => n != Breaks.FlushesLie);
+    /// <summary>All broken variants but those that need a simulated disk: one that loses power, or a slow one.</summary>
+    private static IEnumerable<string> Names =>
+        Breaks.All.Keys.Where(n => n is not (Breaks.FlushesLie or Breaks.NeverBacksOff));
 
     private static bool TryRead(string text, out int number) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

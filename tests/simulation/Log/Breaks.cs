@@ -12,6 +12,10 @@ internal static class Breaks
     /// <summary>Has a constant of its own because members lose their disks and continue as if they had not.</summary>
     public const string ForgetsTheDisk = "forget-the-disk";
 
+    /// <summary>Has a constant of its own because only a <see cref="SlowElection"/> shows it: members neither wait for
+    /// slow disks nor back off.</summary>
+    public const string NeverBacksOff = "never-back-off";
+
     private const string Misbehaves = "misbehaves";
 
     public static IReadOnlyDictionary<string, Func<IReplicatedLog, IReplicatedLog>> All { get; } =
@@ -26,6 +30,7 @@ internal static class Breaks
             ["refuse-what-was-written"] = l => new RefusesWhatWasWritten(l),
             [FlushesLie] = l => l,
             [ForgetsTheDisk] = l => l,
+            [NeverBacksOff] = l => l,
         };
 
     private abstract class Wrapper(IReplicatedLog inner) : IReplicatedLog

@@ -16,7 +16,11 @@ internal sealed record LogPlan(int Members, int Parallel)
     public bool HasDiskFaults { get; init; }
 
     /// <summary>Each run is a <see cref="SlowElection"/>.</summary>
-    public bool HasSlowElections { get; init; }
+    public bool HasSlowElections
+    {
+        get => field || Break == Breaks.NeverBacksOff;
+        init;
+    }
 
     public Func<IReplicatedLog, IReplicatedLog> Wrap => Break is null ? l => l : Breaks.All[Break];
 

@@ -66,7 +66,8 @@ internal sealed class LogRun(int seed, LogPlan plan) : ILogRun
             .Append(AskForBarriersAsync(new Random(_random.Next()), chaos.Token))
             .ToArray();
         var end = Stopwatch.GetTimestamp() + (long)(ChaosTime.TotalSeconds * Stopwatch.Frequency);
-        _changes = plan.ChangesMembers || ForgetsTheDisk ? new(_random, network, _members, History, ForgetsTheDisk) : null;
+        _changes =
+            plan.ChangesMembers || ForgetsTheDisk ? new(_random, network, _members, History, ForgetsTheDisk) : null;
         Faults faults = new(_random, network, _members, History, _changes);
         _diskFaults = plan.HasDiskFaults ? new(new Random(~seed), _members, History) : null;
         while (Stopwatch.GetTimestamp() < end)

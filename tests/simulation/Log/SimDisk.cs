@@ -115,7 +115,10 @@ internal sealed class SimDisk(Random random)
         var began = Stopwatch.GetTimestamp();
         while (
             Volatile.Read(ref _life) == life
-            && (Stopwatch.GetElapsedTime(began) < FlushTime || Stopwatch.GetTimestamp() < Volatile.Read(ref _pausedUntil))
+            && (
+                Stopwatch.GetElapsedTime(began) < FlushTime
+                || Stopwatch.GetTimestamp() < Volatile.Read(ref _pausedUntil)
+            )
         )
         {
             Thread.Sleep(2);

@@ -68,28 +68,28 @@ internal sealed class SimMember(
         _stop.Dispose();
         _stop = new();
         DotNextLogOptions options = new()
+        {
+            Self = name,
+            Members = JoinFloor is null
+                ? network.Members
+                : new Dictionary<string, System.Net.IPEndPoint> { [name] = network.Members[name] },
+            JoinFloor = JoinFloor,
+            Keys = Keys,
+            Directory = directory,
+            Times = Times,
+            Files = disk.BeginProcess(),
+            Storage = new()
             {
-                Self = name,
-                Members = JoinFloor is null
-                    ? network.Members
-                    : new Dictionary<string, System.Net.IPEndPoint> { [name] = network.Members[name] },
-                JoinFloor = JoinFloor,
-                Keys = Keys,
-                Directory = directory,
-                Times = Times,
-                Files = disk.BeginProcess(),
-                Storage = new()
-                {
-                    Directory = "",
-                    SegmentBytes = 8 * 1024,
-                    ZeroedBytes = 2048,
-                    TailBytes = 4096,
-                    KeptEntries = 20,
-                    RetryFirst = TimeSpan.FromMilliseconds(10),
-                    RetryMax = TimeSpan.FromMilliseconds(50),
-                },
-                Transport = o => new SimTransport(network, o.Self, o.Times.Connect),
-            };
+                Directory = "",
+                SegmentBytes = 8 * 1024,
+                ZeroedBytes = 2048,
+                TailBytes = 4096,
+                KeptEntries = 20,
+                RetryFirst = TimeSpan.FromMilliseconds(10),
+                RetryMax = TimeSpan.FromMilliseconds(50),
+            },
+            Transport = o => new SimTransport(network, o.Self, o.Times.Connect),
+        };
         DotNextLog engine = new(Adjust(options), NullLogger.Instance);
         engine.Requests.Serve(RequestKinds.Join, (_, _) =>
             ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(engine.LastIndex))

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Drcm.Consensus;
@@ -22,6 +24,11 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     private readonly Channel<SimConnection> _incoming = Channel.CreateBounded<SimConnection>(BacklogMax);
     private readonly CancellationTokenSource _stop = new();
     private readonly RequestHandlers _handlers = new(new RequestDoor());
+    private readonly ConcurrentDictionary<string, long> _silentSince = new(StringComparer.Ordinal);
+
+    /// <summary>For this time, connections to a silent member fail at once, as with sockets. Zero: an election waits
+    /// for silent members, which is the harder case.</summary>
+    public TimeSpan SilenceMemory { get; init; }
 
     public IConnectionListenerFactory Incoming => this;
 
@@ -59,7 +66,12 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
 
     public void GiveUp(IPEndPoint member)
     {
-        // Does nothing: here, an election waits for silent members, which is the harder case.
+        if (SilenceMemory > TimeSpan.Zero)
+        {
+            var other = network.NameOf(member);
+            _silentSince[other] = Stopwatch.GetTimestamp();
+            network.Reset(p => p == (self, other));
+        }
     }
 
     public void Send(string member, byte kind, ReadOnlySpan<byte> frame) =>
@@ -114,6 +126,11 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     )
     {
         var other = network.NameOf(endpoint);
+        if (_silentSince.TryGetValue(other, out var since) && Stopwatch.GetElapsedTime(since) < SilenceMemory)
+        {
+            throw new SocketException((int)SocketError.HostDown);
+        }
+
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         deadline.CancelAfter(connectTimeout);
         try
@@ -123,6 +140,7 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+            _silentSince[other] = Stopwatch.GetTimestamp();
             throw new SocketException((int)SocketError.TimedOut);
         }
 

@@ -12,14 +12,13 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
     private const int FlushesMax = 10;
     private const int Appends = 4;
 
-    /// <summary>Enough for one round of an election, but not for three. Here, each round waits twice for a dead
-    /// member.</summary>
+    /// <summary>Enough for two rounds of an election.</summary>
     private static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(2.2);
     private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>After a longer pause of the process, a correct log may be late or lose its leader.</summary>
-    private static readonly TimeSpan ProcessPauseMax = TimeSpan.FromMilliseconds(150);
+    /// <summary>A longer pause of the process can merge the turns of two members, so that a correct log is late.</summary>
+    private static readonly TimeSpan ProcessPauseMax = TimeSpan.FromMilliseconds(60);
 
     private readonly SlowStory _story = SlowStory.Of(seed);
     private readonly Random _random = new(seed);
@@ -85,6 +84,8 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
         options with
         {
             Times = ElectionTimes.Default,
+            Transport = o => new SimTransport(_network, o.Self, o.Times.Connect) { SilenceMemory = o.Times.Connect },
+            DiskWaitMax = plan.Break == Breaks.NeverBacksOff ? TimeSpan.Zero : options.DiskWaitMax,
             Witnesses = _story.HasWitness ? new HashSet<string> { "a" } : [],
         };
 
@@ -135,18 +136,18 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
         {
             other.Disk.FlushTime = flushTime();
             _network.Between(other.Name, leader.Name).IsCut = true;
+            _network.Between(leader.Name, other.Name).IsCut = true;
         }
 
+        // A host without power closes no connection, so the process is only cut off.
+        if (_members.Count > 2)
+            return await CommitAsync("after the leader's death", Limit, without: leader);
         leader.End(losesPower: true);
         await leader.StopAsync();
-        if (_members.Count == 2)
-        {
-            await leader.StartAsync();
-            leader.Disk.FlushTime = flushTime();
-            _network.Heal();
-        }
-
-        return await CommitAsync("after the leader's death", Limit);
+        await leader.StartAsync();
+        leader.Disk.FlushTime = flushTime();
+        _network.Heal();
+        return await CommitAsync("after the leader's return", Limit);
     }
 
     /// <summary>Appends entries that overlap, so that the flushes of the members are out of step.</summary>
@@ -154,11 +155,13 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
         {
             var before = leader.Log!.Leadership;
             var areCommitted = await Task.WhenAll(
-                Enumerable.Range(0, Appends).Select(async i =>
-                {
-                    await Task.Delay(_story.Flush * 0.4 * i, limit);
-                    return await AppendAsync(leader, limit);
-                })
+                Enumerable
+                    .Range(0, Appends)
+                    .Select(async i =>
+                    {
+                        await Task.Delay(_story.Flush * 0.4 * i, limit);
+                        return await AppendAsync(leader, limit);
+                    })
             );
             limit.ThrowIfCancellationRequested();
             if (areCommitted.Contains(false) || leader.Log.Leadership != before)
@@ -197,7 +200,11 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
         History.Ask(payload, LogVersion.Any);
         try
         {
-            var outcome = await member.Log!.AppendAsync(LogVersion.Any, Encoding.UTF8.GetBytes(payload), cancellationToken);
+            var outcome = await member.Log!.AppendAsync(
+                LogVersion.Any,
+                Encoding.UTF8.GetBytes(payload),
+                cancellationToken
+            );
             History.Answer(payload, outcome);
             return outcome.Status == AppendStatus.Committed;
         }

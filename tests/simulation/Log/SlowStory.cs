@@ -22,6 +22,9 @@ internal sealed record SlowStory(SlowEvent Event, int Members, int FlushMs = 0, 
 
     public static SlowStory Of(int seed) => All[(seed + All.Length - 1) % All.Length];
 
+    public override string ToString() =>
+        $"{Event}, {Members} members{(HasWitness ? " with a witness" : "")}, flushes of {FlushMs} ms";
+
     private static SlowStory[] WithFlushesOf(int ms) =>
         [
             new(SlowEvent.AllBecomeSlow, 2, ms),

@@ -81,10 +81,14 @@ public sealed partial class DotNextLog
             var question = new byte[sizeof(long) + Encoding.UTF8.GetByteCount(_options.Self)];
             BinaryPrimitives.WriteInt64LittleEndian(question, id);
             Encoding.UTF8.GetBytes(_options.Self, question.AsSpan(sizeof(long)));
-            _transport.Send(leader, BarrierQuestion, question);
-            var retry = Task.Delay(BarrierRetry, cancellationToken);
-            await Task.WhenAny(answer.Task, change, retry);
-            cancellationToken.ThrowIfCancellationRequested();
+            // The same question is repeated, because on slow disks its answer takes longer than the pause.
+            while (!answer.Task.IsCompleted && !change.IsCompleted && _committed.Fault is null)
+            {
+                _transport.Send(leader, BarrierQuestion, question);
+                await Task.WhenAny(answer.Task, change, Task.Delay(BarrierRetry, cancellationToken));
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+
             return answer.Task.IsCompletedSuccessfully ? await answer.Task : null;
         }
         finally

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Drcm.Consensus.Engines.DotNext;
 
 /// <summary>Controls whether this member may become a candidate: not while its disk refuses writes, nor after it has
@@ -55,7 +57,7 @@ public sealed partial class DotNextLog
     /// <summary>In the engine, a member grants its vote only after its own election timeout has passed, and by then it
     /// would become a candidate itself. So all members have the same timeout, and after it each waits for its turn. The
     /// first one is elected unless another member has a longer log. A heartbeat that was only late ends the
-    /// wait.</summary>
+    /// wait. If the members wait for disks, the turns begin after that.</summary>
     private async Task TakeTurnAsync()
     {
         if (IsOnlyMember)
@@ -64,12 +66,20 @@ public sealed partial class DotNextLog
         var members = _members!.InForce.List;
         var turn = _options.TurnOf(silent is null ? members : members.Without(silent));
         var othersFirst = _standsLast ? _options.Times.Upper * 2 : TimeSpan.Zero;
-        await Task.Delay(othersFirst + (_options.TurnLength(members) * (turn + 1)), _stop.Token)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var timedOutAt = Stopwatch.GetTimestamp();
+        do
+        {
+            while (WaitsForDisks(timedOutAt))
+                await PauseAsync(_options.TurnLength(members));
+            await PauseAsync(othersFirst + BackOff() + (_options.TurnLength(members) * (turn + 1)));
+        } while (WaitsForDisks(timedOutAt));
         if (silent is not null && silent.Equals(_engine.Leader?.EndPoint))
         {
             _transport.GiveUp(silent);
         }
+
+        async Task PauseAsync(TimeSpan time) =>
+            await Task.Delay(time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>With an empty log, the engine does not ask for a turn. So members wait for their turn before they take

@@ -38,7 +38,8 @@ public sealed partial class DotNextLog : IReplicatedLog
         _logger = logger;
         RefusedPeers.Reported = (address, reason) => LogRefused(_logger, address, reason);
         _transport = options.Transport?.Invoke(options) ?? new TcpTransport(options, RefusedPeers, Counters);
-        _transport.ReceivedInternal = OnBarrierFrame;
+        _disks = new(options.Times.Request, options.DiskWaitMax, Tell);
+        _transport.ReceivedInternal = OnFrame;
         _transport.Closed = OnClosed;
         _requests = new(_transport.Requests, () => options.Generation);
     }
@@ -97,6 +98,7 @@ public sealed partial class DotNextLog : IReplicatedLog
             await _engine.StopAsync(CancellationToken.None);
         }
 
+        _disks.Dispose();
         await _transport.DisposeAsync();
         await Task.WhenAll(_leading, _standing, _warming, _renewing, _resigning, _fetching)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -125,7 +127,7 @@ public sealed partial class DotNextLog : IReplicatedLog
             }
 
             _members = new(members, _store, PlaceOf) { Changed = OnMembersChanged, Inviters = Inviters(members) };
-            _log = new(directory, _store, _committed)
+            _log = new(directory, _store, _committed, _disks)
             {
                 ListsChanged = _members.Refresh,
                 RequestTime = _options.Times.Request,
@@ -179,10 +181,12 @@ public sealed partial class DotNextLog : IReplicatedLog
             // keeps terms distinguishable.
             var self = ClusterMemberId.FromEndPoint(_options.Members[_options.Self]);
             await ((IPersistentState)_log!).IncrementTermAsync(self, _stop.Token);
+            await _log.OwnVoteStoredAsync(_stop.Token);
         }
 
-        _engine = Engine.Create(_options, _log!, _members!, _transport, _logger);
+        _engine = Engine.Create(_options, _log!, _members!, new(_transport, _disks, _members!), _logger);
         _log!.MoreToSend = _engine.ForceReplicationSoon;
+        _log.BeforeVoting = _engine.ExtendVoting;
         _log.CommitMoved = TellCommitSoon;
         _log.BeforeStanding(TakeTurnAsync, _engine.OwnToken);
         _engine.LeaderChanged += (_, leader) => OnLeaderChanged(leader);

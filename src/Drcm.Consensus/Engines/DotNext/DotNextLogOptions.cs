@@ -30,6 +30,10 @@ public record DotNextLogOptions : TransportOptions
     /// <summary>Number of appends that may be running at the same time; further ones are rejected.</summary>
     public int ProposalsMax { get; init; } = 1024;
 
+    /// <summary>Longest additional wait for a member whose disk is slow. A vote needs two flushes, so this allows more
+    /// than 4 s for each.</summary>
+    internal TimeSpan DiskWaitMax { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Sizes of the store. The log sets the directory.</summary>
     internal StoreOptions Storage { get; init; } = new() { Directory = "" };
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using DotNext.Diagnostics;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
-using Drcm.Consensus.Transport;
+using Drcm.Consensus.Engines.DotNext.Waiting;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Engines.DotNext;
@@ -18,20 +18,22 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
     /// candidates at the same time.</summary>
     private const double ScatteredPart = 0.25;
 
+    private readonly int _lowerMs = configuration.LowerElectionTimeout;
+    private readonly int _requestMs = (int)configuration.RequestTimeout.TotalMilliseconds;
+
+    /// <summary>The election timeout in milliseconds that <see cref="ExtendVoting"/> has replaced; 0: none.</summary>
+    private int _usualTimeout;
+
     public static Engine Create(
         DotNextLogOptions options,
         EngineLog log,
         EngineMembers members,
-        ILogTransport transport,
+        AnswerLimits connections,
         ILogger logger
     )
     {
         var lowerMs = (int)options.Times.Lower.TotalMilliseconds;
-        var configuration = new CustomTransportConfiguration(
-            options.Members[options.Self],
-            transport.Incoming,
-            transport.Outgoing
-        )
+        var configuration = new CustomTransportConfiguration(options.Members[options.Self], connections, connections)
         {
             ConfigurationStorage = members,
             ColdStart = false,
@@ -39,8 +41,9 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
             UpperElectionTimeout =
                 lowerMs + (int)(options.TurnLength(members.InForce.List) * ScatteredPart).TotalMilliseconds,
             HeartbeatThreshold = options.Times.Heartbeat.TotalMilliseconds / lowerMs,
-            RequestTimeout = options.Times.Request,
-            ConnectTimeout = options.Times.Connect + options.Times.Request,
+            // Only the upper bound: the connections apply the usual limit.
+            RequestTimeout = options.Times.Request + options.DiskWaitMax,
+            ConnectTimeout = options.Times.Request,
             MaxReplicationLag = ReplicationLagMax,
             LoggerFactory = new EngineLoggerFactory(logger),
         };
@@ -52,6 +55,25 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
 
     /// <summary>Cancels the background work of the engine.</summary>
     public CancellationToken OwnToken => LifecycleToken;
+
+    /// <summary>Whether a leader's request has arrived within the election timeout.</summary>
+    public bool HasJustHeardLeader =>
+        Timestamp.VolatileRead(in EngineTimers<RaftClusterMember>.HeardAt(this)).Elapsed < ElectionTimeout;
+
+    /// <summary>The engine fetches its logger directly after a new candidate has read the election timeout, and still
+    /// under its lock. So this is the moment to undo <see cref="ExtendVoting"/>.</summary>
+    protected override ILogger Logger
+    {
+        get
+        {
+            if (
+                Volatile.Read(ref _usualTimeout) != 0
+                && Interlocked.Exchange(ref _usualTimeout, 0) is > 0 and var usual
+            )
+                Volatile.Write(ref EngineTimers<RaftClusterMember>.Timeout(this), usual);
+            return base.Logger;
+        }
+    }
 
     /// <summary>Why the engine has failed for good; null while it works.</summary>
     public Exception? Failure
@@ -105,6 +127,16 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
         {
             Interlocked.CompareExchange(ref EngineTimers<RaftClusterMember>.Timeout(this), usual, 1);
         }
+    }
+
+    /// <summary>A candidate gives up after one election timeout, even if it still waits for votes. This makes the next
+    /// one wait until each of its requests has ended.</summary>
+    public void ExtendVoting()
+    {
+        var extended = _lowerMs + _requestMs;
+        var usual = Interlocked.Exchange(ref EngineTimers<RaftClusterMember>.Timeout(this), extended);
+        // GiveUpLeaderAsync may have shortened it for a moment.
+        Volatile.Write(ref _usualTimeout, Math.Max(usual, _lowerMs));
     }
 
     /// <summary>Starts another replication round soon. Has no effect if this member does not lead.</summary>

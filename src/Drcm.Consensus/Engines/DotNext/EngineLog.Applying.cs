@@ -163,7 +163,7 @@ internal sealed partial class EngineLog
         var before = _store.CommitIndex;
         if (endIndex > before)
         {
-            await _store.FlushedAsync(endIndex);
+            await _disks.WaitAsync(_store.FlushedAsync(endIndex));
             _store.Commit(endIndex);
             CommitMoved?.Invoke();
         }

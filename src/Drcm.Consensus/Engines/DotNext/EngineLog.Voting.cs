@@ -11,23 +11,50 @@ namespace Drcm.Consensus.Engines.DotNext;
 /// So these methods wait while the disk refuses writes.</content>
 internal sealed partial class EngineLog
 {
+    private volatile Candidacy _candidacy = new(-1, [], Task.CompletedTask);
+
+    /// <summary>Called under the engine's lock, before a new candidate asks for votes.</summary>
+    public Action? BeforeVoting { get; set; }
+
+    long IPersistentState.Term => Math.Max(_store.Term, _candidacy.Term);
+
+    bool IPersistentState.IsVotedFor(in ClusterMemberId id) =>
+        (_candidacy is var own && own.Term >= _store.Term ? own.Self : _store.VotedFor) is not { } vote
+        || BytesOf(id).AsSpan().SequenceEqual(vote);
+
+    /// <summary>Completes when the newest vote of this member for itself is on stable storage. Every later write waits
+    /// for that, and so does the first entry of a leader. So a vote that a power failure has taken back was never
+    /// counted, and nothing was acknowledged in its term.</summary>
+    public Task OwnVoteStoredAsync(CancellationToken token) => _candidacy.Stored.WaitAsync(token);
+
+    /// <summary>Returns before the flush, so that the candidate asks the others meanwhile. Otherwise the next member in
+    /// turn would vote for itself during a slow flush.</summary>
     async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
     {
-        var term = _store.Term + 1;
-        await SaveVoteAsync(term, BytesOf(member), token);
+        await OwnVoteStoredAsync(token);
+        var (term, self) = (_store.Term + 1, BytesOf(member));
+        _candidacy = new(term, self, SaveVoteAsync(term, self, token));
+        BeforeVoting?.Invoke();
         return term;
     }
 
-    ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token) =>
-        SaveVoteAsync(term, resetLastVote ? null : _store.VotedFor, token);
+    async ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token)
+    {
+        await OwnVoteStoredAsync(token);
+        await SaveVoteAsync(term, resetLastVote ? null : _store.VotedFor, token);
+    }
 
-    ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token) =>
-        SaveVoteAsync(_store.Term, BytesOf(member), token);
+    async ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token)
+    {
+        await OwnVoteStoredAsync(token);
+        await SaveVoteAsync(_store.Term, BytesOf(member), token);
+    }
 
     /// <summary>Appends the leader's own entry. It is flushed while the others are asked, because a commit has to wait
     /// for both.</summary>
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token)
     {
+        await OwnVoteStoredAsync(token);
         while (true)
         {
             try
@@ -72,15 +99,14 @@ internal sealed partial class EngineLog
         }
     }
 
-    /// <summary>The engine calls this method under its lock for changes of state. Until it returns, the member neither
-    /// votes nor follows a leader.</summary>
-    private async ValueTask SaveVoteAsync(long term, byte[]? votedFor, CancellationToken token)
+    /// <summary>Until this method has ended, the member neither votes nor acknowledges entries.</summary>
+    private async Task SaveVoteAsync(long term, byte[]? votedFor, CancellationToken token)
     {
         while (true)
         {
             try
             {
-                _store.SaveVote(term, votedFor);
+                await OnWriterAsync(() => _store.SaveVote(term, votedFor));
                 return;
             }
             catch (StoreUnavailableException)
@@ -89,4 +115,8 @@ internal sealed partial class EngineLog
             }
         }
     }
+
+    /// <summary>A vote of this member for itself.</summary>
+    /// <param name="Stored">Completes when it is on stable storage.</param>
+    private sealed record Candidacy(long Term, byte[] Self, Task Stored);
 }

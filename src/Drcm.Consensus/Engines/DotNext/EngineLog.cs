@@ -3,6 +3,7 @@ using DotNext.IO.Log;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using Drcm.Consensus.Engines.DotNext.Waiting;
 using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Engines.DotNext;
@@ -19,13 +20,14 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
 
     private readonly EntryStore _store;
     private readonly CommittedEntries _committed;
+    private readonly DiskWaits _disks;
     private readonly SemaphoreSlim _appending = new(1, 1);
     private readonly SemaphoreSlim _applying = new(1, 1);
     private readonly Lock _sync = new();
     private readonly IndexWaiters _unapplied = new();
     private long _appliedIndex;
 
-    public EngineLog(string directory, EntryStore store, CommittedEntries committed)
+    public EngineLog(string directory, EntryStore store, CommittedEntries committed, DiskWaits disks)
         : base(
             new()
             {
@@ -35,7 +37,7 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
             IStateMachine.CreateNoOp()
         )
     {
-        (_store, _committed) = (store, committed);
+        (_store, _committed, _disks) = (store, committed, disks);
         if (store.Snapshot is { } snapshot)
         {
             Restore(snapshot);
@@ -78,12 +80,7 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
 
     long IAuditTrail.LastEntryIndex => _store.LastIndex;
 
-    long IPersistentState.Term => _store.Term;
-
     Task IAuditTrail.InitializeAsync(CancellationToken token) => ApplyAsync(_store.CommitIndex, token);
-
-    bool IPersistentState.IsVotedFor(in ClusterMemberId id) =>
-        _store.VotedFor is not { } vote || BytesOf(id).AsSpan().SequenceEqual(vote);
 
     /// <summary>Appends a leader's entries. They are on stable storage before the member answers (Raft, section
     /// 5).</summary>
@@ -94,6 +91,7 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
         CancellationToken token
     )
     {
+        await OwnVoteStoredAsync(token);
         List<StoredEntry> received = [];
         for (var index = startIndex; await entries.MoveNextAsync(); index++)
         {
@@ -122,6 +120,7 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
         CancellationToken token
     )
     {
+        await OwnVoteStoredAsync(token);
         var payload = await PayloadOfAsync(entry, token);
         if (!entry.IsSnapshot)
         {
@@ -177,7 +176,7 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
         await _applying.WaitAsync(token);
         try
         {
-            _store.Install(snapshot);
+            await OnWriterAsync(() => _store.Install(snapshot));
             Restore(snapshot);
             ListsChanged?.Invoke();
         }
@@ -192,7 +191,11 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
         await _appending.WaitAsync(token);
         try
         {
-            _store.AppendFromLeader(entries);
+            // Replacing entries needs flushes.
+            if (entries[0].Index <= _store.LastIndex)
+                await OnWriterAsync(() => _store.AppendFromLeader(entries));
+            else
+                _store.AppendFromLeader(entries);
         }
         finally
         {
@@ -200,8 +203,12 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
             _appending.Release();
         }
 
-        await _store.FlushedAsync(entries[^1].Index);
+        await _disks.WaitAsync(_store.FlushedAsync(entries[^1].Index));
     }
+
+    /// <summary>A flush must not block a thread of the pool. A witness has only one, and needs it for its
+    /// notices.</summary>
+    private Task OnWriterAsync(Action change) => _disks.WaitAsync(_store.RunAsync(change));
 
     private static EntryKind KindOf<TEntry>(TEntry entry)
         where TEntry : IRaftLogEntry => entry.IsConfiguration ? EntryKind.Configuration : EntryKind.Ordinary;

@@ -4,8 +4,8 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Two private fields of the engine, which has no other way to hear that its leader has ended. Raft is safe
-/// with any timeouts, so a wrong value costs at most an election.</summary>
+/// <summary>Two private fields of the engine, which has no other way to hear that its leader has ended, or that votes
+/// take long. Raft is safe with any timeouts, so a wrong value costs at most an election.</summary>
 internal static class EngineTimers<TMember>
     where TMember : class, IRaftClusterMember, IDisposable
 {
@@ -13,7 +13,7 @@ internal static class EngineTimers<TMember>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
     public static extern ref Timestamp HeardAt(RaftCluster<TMember> engine);
 
-    /// <summary>The election timeout in milliseconds. A follower reads it when it begins to wait.</summary>
+    /// <summary>The election timeout in milliseconds. A follower or candidate reads it when it begins to wait.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]
     public static extern ref int Timeout(RaftCluster<TMember> engine);
 }

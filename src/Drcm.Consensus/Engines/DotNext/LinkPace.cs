@@ -2,9 +2,9 @@ using System.Diagnostics;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Sizes the batches for one member, so that a slow link carries each within part of the request time. The
-/// engine cancels longer requests, and heartbeats wait until a batch has been sent.</summary>
-/// <param name="requestTime">The engine cancels a request after this time.</param>
+/// <summary>Sizes the batches for one member, so that a slow link carries each within part of the request time. Longer
+/// requests are cancelled, and heartbeats wait until a batch has been sent.</summary>
+/// <param name="requestTime">A request is cancelled after this time.</param>
 /// <param name="bytesMax">Batch size for the fastest link.</param>
 /// <param name="offersSnapshot">Initial value of <see cref="OffersSnapshot"/>.</param>
 internal sealed class LinkPace(TimeSpan requestTime, int bytesMax, bool offersSnapshot)
@@ -58,14 +58,14 @@ internal sealed class LinkPace(TimeSpan requestTime, int bytesMax, bool offersSn
     }
 
     /// <summary>Adapts the batch size to the link. Small batches are ignored, because their time does not depend on the
-    /// link.</summary>
+    /// link. Neither does that of an answer after the request time: it has waited for a disk.</summary>
     private void Learn(int bytes, TimeSpan time, bool isAnswered)
     {
         if (!isAnswered)
         {
             Bytes = bytes < BytesMin ? Bytes : Math.Max(BytesMin, Math.Min(Bytes, bytes) / Shrink);
         }
-        else if (bytes >= Bytes / 2)
+        else if (bytes >= Bytes / 2 && time <= requestTime)
         {
             var fitting = bytes * (requestTime * RequestPart / time);
             Bytes = (int)Math.Clamp(fitting, BytesMin, Math.Min(2L * Bytes, bytesMax));
