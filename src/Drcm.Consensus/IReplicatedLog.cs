@@ -157,4 +157,13 @@ public static class LogLimits
 }
 
 /// <summary>The stored log cannot be used; the message names the file and the remedy.</summary>
-public sealed class LogDamagedException(string message, Exception? inner = null) : Exception(message, inner);
+public sealed class LogDamagedException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>The log is intact, but a later release has written it.</summary>
+    internal bool IsOfLaterRelease { get; init; }
+
+    /// <summary>The content of the log is wrong, so neither another start nor another release helps. False if the cause
+    /// is an error of the disk or the engine, which may pass.</summary>
+    public bool IsLasting =>
+        InnerException is null ? !IsOfLaterRelease : InnerException is LogDamagedException { IsLasting: true };
+}

@@ -45,4 +45,14 @@ internal sealed partial class Daemon
         "a former spool of this node had the greater incarnation {Former}, so drcmd restarts with a later one"
     )]
     private partial void LogFormerSpool(long former);
+
+    [LoggerMessage(2191, LogLevel.Error, "this node cannot use its log any more, so drcmd restarts without it")]
+    private partial void LogRestartsWithoutLog();
+
+    [LoggerMessage(
+        2192,
+        LogLevel.Critical,
+        "this node cannot use its log, so it has no vote and runs nothing: {Damage}"
+    )]
+    private partial void LogStaysOut(string damage);
 }

@@ -1,4 +1,5 @@
 using Drcm.Consensus;
+using Drcm.Consensus.Membership;
 using Drcm.Node.History.Audit;
 using Drcm.Node.Host.Memory;
 using Drcm.Node.Host.Native;
@@ -77,7 +78,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.Watch.Start();
         parts.Links.Start();
         parts.Checks.Start();
-        await parts.Log.StartAsync(cancellationToken);
+        await StartLogAsync(cancellationToken);
         _pumps.Add(WatchAsync("the log", FollowLogAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("the first reading of the log", TellUpToDateAsync(_stopping.Token)));
         _pumps.Add(WatchAsync("leadership", FollowLeadershipAsync(_stopping.Token)));
@@ -180,9 +181,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         }
     }
 
-    /// <summary>Restarts the daemon when this node has joined a newer history, or the ports and addresses of the
-    /// cluster have changed. There is no handover, as after a crash. The service manager notices neither the end nor
-    /// the start.</summary>
+    /// <summary>Restarts the daemon when this node has joined a newer history, the ports and addresses of the
+    /// cluster have changed, or its log cannot be used any more. There is no handover, as after a crash. The service
+    /// manager notices neither the end nor the start.</summary>
     private async Task RestartWhenNeededAsync()
     {
         await Task.WhenAny(parts.Loop.Superseded, _mustRestart.Task);
@@ -191,6 +192,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         if (_isToldToEnd)
             return;
         parts.Guard.Acknowledge();
+        if (_foundDamage is { } damage)
+            LogDamageNote.Leave(damage);
         LogNotAnew(SameProcess.BeginAnew());
         lifetime.StopApplication();
     }
@@ -322,6 +325,11 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         {
             return;
         }
+        catch (LogDamagedException e) when (e.IsLasting)
+        {
+            RestartWithoutLog(e);
+            return;
+        }
         catch (StartupException e)
         {
             LogEnded(part, e.Message);
@@ -342,7 +350,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
 /// <summary>All parts of the daemon.</summary>
 internal sealed record DaemonParts(
     NodeIdentity Identity,
-    IReplicatedLog Log,
+    ClusterLog Log,
     IPeerChannel Peers,
     UdpLink Udp,
     NodeLoop Loop,

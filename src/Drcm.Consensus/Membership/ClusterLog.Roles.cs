@@ -19,7 +19,7 @@ public sealed partial class ClusterLog
         || _options.Files.Exists(Path.Combine(RaftDirectory, VoteFile.Name));
 
     private FollowedLog NewLearner() =>
-        new(_options.Self, _requests, () => [.. _options.Members.Keys.Union(_formerMembers)]);
+        new(_options.Self, _requests, () => Damage is null ? [.. _options.Members.Keys.Union(_formerMembers)] : []);
 
     /// <param name="firstTerm">First term of a log that does not exist yet; null: the Unix time.</param>
     private DotNextLog NewVoter(

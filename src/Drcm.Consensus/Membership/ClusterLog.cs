@@ -29,6 +29,7 @@ public sealed partial class ClusterLog : IReplicatedLog
     private CancellationTokenSource _watchEnd = new();
     private Task _watching = Task.CompletedTask;
     private Task _minding = Task.CompletedTask;
+    private volatile string? _damage;
     private bool _isStarted;
     private int _isDisposed;
 
@@ -67,6 +68,9 @@ public sealed partial class ClusterLog : IReplicatedLog
 
     /// <summary>Why this node does not take part now: its disk refuses writes. Null if there is no problem.</summary>
     public string? Trouble => (Current as DotNextLog)?.Trouble;
+
+    /// <summary>The reason given to <see cref="StayOut"/>; null: this node takes part.</summary>
+    public string? Damage => _damage;
 
     /// <summary>Positions in this member's log; all 0 on a learner.</summary>
     public LogFigures Figures => (Current as DotNextLog)?.Figures ?? default;
@@ -109,9 +113,7 @@ public sealed partial class ClusterLog : IReplicatedLog
             throw new InvalidOperationException("the log has been started already");
         }
 
-        _isStarted = true;
-        _transport.Listen();
-        _transport.StartSending();
+        OpenPort();
         if (HasStoredLog)
         {
             await SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null), cancellationToken);
@@ -125,6 +127,20 @@ public sealed partial class ClusterLog : IReplicatedLog
         // would start a new cluster with another node that seems to have no log.
         Serve();
         _minding = MindAsync();
+    }
+
+    /// <summary>Keeps this node out of the log for good. Call it instead of <see cref="StartAsync"/>, or after that has
+    /// failed. The node then votes for nobody, acknowledges nothing, and its readers get no entry. Its files stay as
+    /// they are. Frames and the caller's own requests still work.</summary>
+    /// <param name="damage">Why the stored log cannot be used.</param>
+    /// <exception cref="TransportUnavailableException">The port cannot be opened.</exception>
+    public void StayOut(string damage)
+    {
+        _damage = damage;
+        if (!_isStarted)
+        {
+            OpenPort();
+        }
     }
 
     public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
@@ -234,6 +250,13 @@ public sealed partial class ClusterLog : IReplicatedLog
         {
             return false;
         }
+    }
+
+    private void OpenPort()
+    {
+        _isStarted = true;
+        _transport.Listen();
+        _transport.StartSending();
     }
 
     private void ConnectPeers()

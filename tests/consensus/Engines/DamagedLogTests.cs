@@ -20,7 +20,12 @@ public sealed class DamagedLogTests
         var bytes = await File.ReadAllBytesAsync(data, limit.Token);
         bytes[PayloadBytes / 2] ^= 1;
         await File.WriteAllBytesAsync(data, bytes, limit.Token);
-        await AssertRefusedAsync(cluster, Path.Combine(cluster.DirectoryOf("only"), "raft"), limit.Token);
+        await AssertRefusedAsync(
+            cluster,
+            Path.Combine(cluster.DirectoryOf("only"), "raft"),
+            isLasting: true,
+            limit.Token
+        );
     }
 
     [Fact]
@@ -44,7 +49,7 @@ public sealed class DamagedLogTests
             );
         }
 
-        await AssertRefusedAsync(cluster, "format that this release does not know", limit.Token);
+        await AssertRefusedAsync(cluster, "format that this release does not know", isLasting: false, limit.Token);
     }
 
     [Fact]
@@ -57,7 +62,7 @@ public sealed class DamagedLogTests
             "drcm-log 99\n",
             limit.Token
         );
-        await AssertRefusedAsync(cluster, "drcm-log 99", limit.Token);
+        await AssertRefusedAsync(cluster, "drcm-log 99", isLasting: false, limit.Token);
     }
 
     [Fact]
@@ -92,6 +97,7 @@ public sealed class DamagedLogTests
     private static async Task AssertRefusedAsync(
         DotNextLogCluster cluster,
         string expected,
+        bool isLasting,
         CancellationToken cancellationToken
     )
     {
@@ -99,5 +105,6 @@ public sealed class DamagedLogTests
         var e = await Assert.ThrowsAsync<LogDamagedException>(() => log.StartAsync(cancellationToken));
         Assert.Contains(expected, e.Message, StringComparison.Ordinal);
         Assert.Contains("directory away", e.Message, StringComparison.Ordinal);
+        Assert.Equal(isLasting, e.IsLasting);
     }
 }

@@ -219,6 +219,7 @@ public sealed class BeginningTests
 
         var refusal = await Assert.ThrowsAsync<LogDamagedException>(() => cluster["a"].TakeAsync(0, 2, limit.Token));
         Assert.Contains("started a new cluster without this node", refusal.Message, StringComparison.Ordinal);
+        Assert.True(refusal.IsLasting);
         await cluster["b"].ReadUpToAsync(await cluster.AppendAsync("further", limit.Token), limit.Token);
     }
 

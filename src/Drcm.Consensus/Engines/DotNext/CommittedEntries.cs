@@ -143,10 +143,11 @@ internal sealed class CommittedEntries(string directory)
     public void Contradict(long index) =>
         Stop(
             new LogDamagedException(
-                $"{directory}: entry {index} is committed, but the other nodes have another one: "
-                    + "they lost their spools and started a new cluster without this node. "
-                    + "To join it, stop drcmd, move the spool directory away and start drcmd again. "
-                    + "To keep this node's history, do that on the other nodes"
+                $"{directory}: entry {index} is committed, but the other nodes have a different one. "
+                    + "Either spools were restored from backups, or the others started a new cluster without this node. "
+                    + "To join them, stop drcmd, move the spool directory away and start drcmd again. "
+                    + "To keep this node's history instead, stop drcmd on all other nodes, then restart it here "
+                    + "and run 'drcm cluster recover'"
             )
         );
 
@@ -157,6 +158,9 @@ internal sealed class CommittedEntries(string directory)
                     + "start the release that wrote it, "
                     + "or move the spool directory away and let this node copy the log from the others"
             )
+            {
+                IsOfLaterRelease = true,
+            }
         );
 
     private LogDamagedException Stop(LogDamagedException fault)

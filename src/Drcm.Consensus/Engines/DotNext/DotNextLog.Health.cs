@@ -85,8 +85,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>A leader has another entry at the index of a committed one. That can only happen if the other members
-    /// have lost their spools and started a new cluster.</summary>
+    /// <summary>A leader has another entry at the index of a committed one. That happens if a majority has lost
+    /// its spools, or they were restored from backups.</summary>
     private void OnContradicted(long index)
     {
         if (HasEntries)

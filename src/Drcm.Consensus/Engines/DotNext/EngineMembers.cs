@@ -119,7 +119,10 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
         : throw new LogDamagedException(
             $"entry {stored.Index} is a list of members that this release does not know; "
                 + "start the release that wrote it"
-        );
+        )
+        {
+            IsOfLaterRelease = true,
+        };
 
     private static MemberList Placed(MemberList list, Func<string, IPEndPoint?> placeOf) =>
         MemberList.Of(list.Members.Select(m => m with { EndPoint = placeOf(m.Name) ?? m.EndPoint }));

@@ -53,7 +53,10 @@ internal static class LogDirectory
                 $"{file}: says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'; "
                     + "start the release that wrote it, "
                     + "or move the spool directory away and let this node copy the log from the others"
-            );
+            )
+            {
+                IsOfLaterRelease = true,
+            };
         }
     }
 }

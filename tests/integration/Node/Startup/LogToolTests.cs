@@ -43,7 +43,7 @@ public sealed class LogToolTests : IDisposable
         Assert.Equal(0, await daemon.TerminateAsync(Test));
     }
 
-    /// <summary>The daemon refuses the same logs as <c>verify</c>, and its message names that command.</summary>
+    /// <summary>The daemon refuses the same logs as <c>verify</c>, names that command, and stays up.</summary>
     [Fact]
     public async Task Verify_FlippedBit_RefusedWithFileByteAndRemedyAsByTheDaemon()
     {
@@ -59,8 +59,10 @@ public sealed class LogToolTests : IDisposable
         Assert.Contains($"DAMAGED  {segment}, byte ", run.Output, StringComparison.Ordinal);
         Assert.Contains("move the spool directory away", run.Output, StringComparison.Ordinal);
         using var daemon = _directory.Start();
-        Assert.Equal(1, await daemon.ExitAsync(Test));
+        await daemon.UntilSaidAsync("it has no vote and runs nothing", Test);
         Assert.Contains("drcm log verify", daemon.Text, StringComparison.Ordinal);
+        await daemon.UntilSaidAsync(Runs, Test);
+        Assert.Equal(bytes, await File.ReadAllBytesAsync(segment, Test));
     }
 
     [Fact]

@@ -1,0 +1,43 @@
+using Drcm.Consensus;
+using Drcm.Node.Host.Native;
+
+namespace Drcm.Node;
+
+/// <content>A log that is damaged, or that the other nodes contradict. The daemon then runs without any log. With an
+/// empty projection it has no lease and acknowledges no keep-alive, so nothing that its spool has lost can do harm. The
+/// other nodes declare it down, and its keep-alives tell them why.</content>
+internal sealed partial class Daemon
+{
+    /// <summary>Why this run has found its log unusable; null: it has not.</summary>
+    private volatile string? _foundDamage;
+
+    /// <exception cref="LogDamagedException">The log cannot be used, and the daemon has to end.</exception>
+    private async Task StartLogAsync(CancellationToken cancellationToken)
+    {
+        var damage = LogDamageNote.Take();
+        try
+        {
+            if (damage is null)
+                await parts.Log.StartAsync(cancellationToken);
+        }
+        catch (LogDamagedException e) when (e.IsLasting)
+        {
+            damage = e.Message;
+        }
+        if (damage is null)
+            return;
+        // Of two voters, the other one can continue alone only while this daemon is dead (T4).
+        if (parts.Identity.Places.Nodes.Count(node => node.IsVoter) == 2)
+            throw new LogDamagedException(damage);
+        parts.Log.StayOut(damage);
+        LogStaysOut(damage);
+    }
+
+    /// <summary>Restarts the daemon without its log, because the projection was made from that log.</summary>
+    private void RestartWithoutLog(LogDamagedException damage)
+    {
+        _foundDamage ??= damage.Message;
+        if (_mustRestart.TrySetResult())
+            LogRestartsWithoutLog();
+    }
+}
