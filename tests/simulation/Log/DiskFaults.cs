@@ -15,7 +15,7 @@ internal sealed class DiskFaults(Random random, IReadOnlyList<SimMember> members
         await EndFailedAsync();
         IReadOnlyList<SimMember> hit = random.Next(3) == 0 ? members : [members[random.Next(members.Count)]];
         var names = string.Join(", ", hit.Select(m => m.Name));
-        switch (random.Next(6))
+        switch (random.Next(12))
         {
             case 0 or 1:
                 var flush = TimeSpan.FromMilliseconds(random.Next(FlushMsMax + 1));

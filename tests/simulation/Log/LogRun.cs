@@ -65,7 +65,9 @@ internal sealed class LogRun(int seed, LogPlan plan) : ILogRun
             .Select(n => ProposeAsync(new Random(_random.Next()), chaos.Token))
             .Append(AskForBarriersAsync(new Random(_random.Next()), chaos.Token))
             .ToArray();
-        var end = Stopwatch.GetTimestamp() + (long)(ChaosTime.TotalSeconds * Stopwatch.Frequency);
+        // Slow disks commit less in the same time.
+        var time = ChaosTime * (plan.HasDiskFaults ? 3 : 1);
+        var end = Stopwatch.GetTimestamp() + (long)(time.TotalSeconds * Stopwatch.Frequency);
         _changes =
             plan.ChangesMembers || ForgetsTheDisk ? new(_random, network, _members, History, ForgetsTheDisk) : null;
         Faults faults = new(_random, network, _members, History, _changes);
