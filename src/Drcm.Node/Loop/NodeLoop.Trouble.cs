@@ -52,7 +52,8 @@ internal sealed partial class NodeLoop
                 ? $"the disk of its spool cannot be written: {fault}"
                 : null;
         var spool = _promiseTrouble ?? log ?? disk;
-        Step(now => _core.Trouble(now, _tableTrouble ?? spool, isOfSpool: spool is not null));
+        var damage = _parts.Log.Damage is null ? null : "it cannot use its log";
+        Step(now => _core.Trouble(now, damage ?? _tableTrouble ?? spool, isOfSpool: spool is not null));
     }
 
     /// <summary>Marks that this node's log needs the features of a level, so that an older release refuses the

@@ -85,6 +85,7 @@ internal sealed class NodeView(
                 ],
                 MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
                 LogTrouble = log.Trouble,
+                LogDamage = log.Damage,
                 LogWaiting = log.Waiting,
                 Unstopped =
                 [

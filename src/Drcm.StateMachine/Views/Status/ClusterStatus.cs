@@ -69,6 +69,10 @@ public sealed record ClusterStatus(
     /// part.</summary>
     public string? LogTrouble { get; init; }
 
+    /// <summary>Why the answering node runs without its log, with the remedy; null: it uses its log.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LogDamage { get; init; }
+
     /// <summary>What is wrong with the state that follows from the log, by a fault of drcm; null: nothing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Violation { get; init; }

@@ -41,7 +41,9 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
 
     public static Health Of(ClusterStatus status)
     {
-        var findings = WithCauses([.. All(status).OrderByDescending(finding => finding.Severity)]);
+        // A node without its log knows nothing about the quorum or the other nodes.
+        var known = All(status).Where(f => status.LogDamage is null || f.Code is not ("no-quorum" or "node-pending"));
+        var findings = WithCauses([.. known.OrderByDescending(finding => finding.Severity)]);
         if (findings is [{ Severity: > HealthLevel.Good } worst, ..])
             return new(status, worst.Severity, findings);
         if (status.ClusterStop is not null)

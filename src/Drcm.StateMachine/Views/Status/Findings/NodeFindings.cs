@@ -105,9 +105,10 @@ internal static class NodeFindings
                 Incidents = lost.Contains(node.Name) ? [] : [ComesAndGoes(status, node.Name)],
             };
         }
-        if (Active(n => n.Status == NodeStatus.Pending) is { IsEmpty: false } pending)
+        if (Active(n => n is { Status: NodeStatus.Pending, Trouble: null }) is { IsEmpty: false } pending)
             yield return Several("node-pending", pending, "not yet up", "start drcmd there");
-        foreach (var node in status.Nodes.Where(n => IsActive(n) && n.HasTrouble))
+        var troubled = status.Nodes.Where(n => n.HasTrouble || n is { Status: NodeStatus.Pending, Trouble: not null });
+        foreach (var node in troubled.Where(n => IsActive(n)))
         {
             if (node.Name == self && status.Trouble is not null)
                 continue;
@@ -154,7 +155,7 @@ internal static class NodeFindings
         {
             ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
             var remedy =
-                alike.Key.Trouble is { } trouble ? $"drcmd runs there, but {trouble}; {DiskRemedy(alike.First())}"
+                alike.Key.Trouble is { } trouble ? $"drcmd runs there, but {trouble}; {RemedyFromAfar(alike.First())}"
                 : alike.Key.Refusal is { } refusal ? $"its connections were refused: {refusal}"
                 : alike.Key.Runs ? "drcmd runs there, so check its disk and its network if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
@@ -218,9 +219,8 @@ internal static class NodeFindings
         !node.IsTroubleOver
         && status.Cluster is { HasQuorum: false, Pair: { IsAlone: false, MayGoAlone: true } }
         && status.Nodes.Count(n => n.HasTrouble) == 1
-            ? $"{DiskRemedy(node)}. If {node.Name} is switched off, the other node continues alone"
-        : node.IsTroubleOver || node.IsDiskHanging ? DiskRemedy(node)
-        : "run drcm status there to see what to do";
+            ? $"{RemedyFromAfar(node)}. If {node.Name} is switched off, the other node continues alone"
+        : RemedyFromAfar(node);
 
     /// <summary>A note, because a slow disk only makes a failover take longer.</summary>
     private static IEnumerable<Finding> SlowDisks(ClusterStatus status) =>
@@ -234,6 +234,11 @@ internal static class NodeFindings
                 + (node.IsWitness ? "" : $", and {node.Name} is the last choice for a start"),
             "look for what keeps the disk of its spool busy, or move the spool to a faster one"
         );
+
+    /// <summary>Only the node itself knows what helps against its trouble, but it may not answer if its disk hangs.
+    /// </summary>
+    private static string RemedyFromAfar(NodeLine node) =>
+        node.IsTroubleOver || node.IsDiskHanging ? DiskRemedy(node) : "run drcm status there to see what to do";
 
     public static Incident Troubled(NodeLine node) =>
         new(IncidentKind.NodeTrouble, node.Name, node.Since, Sentences.Troubled(new NodeId(node.Name)), node.Reason);

@@ -29,7 +29,12 @@ internal static class ProtectionFindings
                 "check that nothing exclusive runs twice, and send the archive of drcm report to the developers"
             );
         }
-        if (status.Trouble is { } trouble)
+        if (status.LogDamage is { } damage)
+        {
+            var what = $"{self} cannot use its log, so it has no vote and runs nothing: {damage}";
+            yield return new(Critical, "no-log", [self], what);
+        }
+        else if (status.Trouble is { } trouble)
         {
             yield return new(
                 Degraded,
