@@ -52,7 +52,7 @@ internal sealed partial class Daemon
     [LoggerMessage(
         2192,
         LogLevel.Critical,
-        "this node cannot use its log, so it has no vote and runs nothing: {Damage}"
+        "this node cannot use its log, so it has no vote and starts nothing: {Damage}"
     )]
     private partial void LogStaysOut(string damage);
 }

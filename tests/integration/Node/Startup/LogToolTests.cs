@@ -59,7 +59,7 @@ public sealed class LogToolTests : IDisposable
         Assert.Contains($"DAMAGED  {segment}, byte ", run.Output, StringComparison.Ordinal);
         Assert.Contains("move the spool directory away", run.Output, StringComparison.Ordinal);
         using var daemon = _directory.Start();
-        await daemon.UntilSaidAsync("it has no vote and runs nothing", Test);
+        await daemon.UntilSaidAsync("it has no vote and starts nothing", Test);
         Assert.Contains("drcm log verify", daemon.Text, StringComparison.Ordinal);
         await daemon.UntilSaidAsync(Runs, Test);
         Assert.Equal(bytes, await File.ReadAllBytesAsync(segment, Test));
