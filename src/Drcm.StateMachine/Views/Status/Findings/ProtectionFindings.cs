@@ -31,7 +31,7 @@ internal static class ProtectionFindings
         }
         if (status.LogDamage is { } damage)
         {
-            var what = $"{self} cannot use its log, so it has no vote and runs nothing: {damage}";
+            var what = $"{self} cannot use its log, so it has no vote and starts nothing: {damage}";
             yield return new(Critical, "no-log", [self], what);
         }
         else if (status.Trouble is { } trouble)
