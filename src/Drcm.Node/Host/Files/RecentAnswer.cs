@@ -30,8 +30,10 @@ internal static class RecentAnswer
         if (Renewed(question, () => ask()) is not { } entry)
             return First(question, ask());
         var (asking, rest) = (entry.Asking, WaitMax - Stopwatch.GetElapsedTime(entry.AskedAt));
+#pragma warning disable VSTHRD002 // The wait is bounded, and the task has a thread of its own.
         if (rest > TimeSpan.Zero)
             _ = Task.WaitAny([asking], rest);
+#pragma warning restore VSTHRD002
         if (!asking.IsCompleted)
         {
             lock (Changing)

@@ -23,8 +23,8 @@ internal sealed partial class DiskTester(string spoolDir, IClock clock) : IDispo
     /// <summary>One error is no trouble yet, so the next test follows soon.</summary>
     private static readonly TimeSpan PauseAfterFault = TimeSpan.FromMilliseconds(500);
 
-    private readonly TaskCompletionSource _ended = new();
     private readonly byte[] _sector = new byte[SectorBytes];
+    private volatile bool _isEnded;
     private volatile DiskResult? _newest;
 
     /// <summary>The test that runs, or else the last one; null: none has begun. Any thread.</summary>
@@ -33,7 +33,7 @@ internal sealed partial class DiskTester(string spoolDir, IClock clock) : IDispo
     public void Start() => new Thread(Run) { IsBackground = true, Name = "disk test" }.Start();
 
     /// <summary>Does not wait for a test that hangs.</summary>
-    public void Dispose() => _ended.TrySetResult();
+    public void Dispose() => _isEnded = true;
 
     /// <summary>One test. It creates no folder, so an erased spool stays erased.</summary>
     public void Test()
@@ -55,8 +55,11 @@ internal sealed partial class DiskTester(string spoolDir, IClock clock) : IDispo
 
     private void Run()
     {
-        do Test();
-        while (!_ended.Task.Wait(_newest!.Fault is null ? FlushTest.Pause : PauseAfterFault));
+        while (!_isEnded)
+        {
+            Test();
+            Thread.Sleep(_newest!.Fault is null ? FlushTest.Pause : PauseAfterFault);
+        }
     }
 
     private void Write(TimeSpan now)

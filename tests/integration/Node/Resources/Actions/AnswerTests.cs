@@ -107,8 +107,10 @@ public sealed class AnswerTests : IDisposable
             Resolve = _ =>
             {
                 onPool.Enqueue(Thread.CurrentThread.IsThreadPoolThread);
+#pragma warning disable VSTHRD002 // As a lookup does while the name server is silent.
                 if (onPool.Count > 1)
                     isBack.Task.Wait(Test);
+#pragma warning restore VSTHRD002
                 return [IPAddress.Loopback];
             },
         };
