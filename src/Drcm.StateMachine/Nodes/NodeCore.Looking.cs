@@ -2,6 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
 using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Drcm.Node.Host.Clock;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
 using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Node.Spool.Storage;

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Leases.Guarding;
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
+
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
 /// <summary>Counts the keep-alives to one node and their answers since the start. Has plain fields, because they are

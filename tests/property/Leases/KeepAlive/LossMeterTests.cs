@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Xunit;
 

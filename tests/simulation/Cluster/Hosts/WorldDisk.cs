@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 

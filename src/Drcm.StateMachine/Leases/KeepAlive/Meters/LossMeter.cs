@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
-namespace Drcm.StateMachine.Leases.KeepAlive;
+namespace Drcm.StateMachine.Leases.KeepAlive.Meters;
 
 /// <summary>Measures the loss of packets between this node and another, for each path. Only answers in datagrams
 /// count, because TCP hides losses. A late answer is no loss. No rule uses the result.</summary>

@@ -1,6 +1,6 @@
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
-namespace Drcm.StateMachine.Leases.KeepAlive;
+namespace Drcm.StateMachine.Leases.KeepAlive.Meters;
 
 /// <summary>What the tests of this node's own disk have shown. An idle cluster writes nothing, so nothing else would
 /// find a disk that hangs before a failover needs it.</summary>
