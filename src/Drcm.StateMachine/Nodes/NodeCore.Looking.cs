@@ -123,7 +123,11 @@ public partial class NodeCore
                 .Where(h => HeardAgo(now, h.Key) is not null)
                 .ToImmutableSortedDictionary(
                     h => h.Key,
-                    h => new HeardNode(h.Value.Report, HeardAgo(now, h.Key)!.Value)
+                    h => new HeardNode(
+                        h.Value.Report,
+                        HeardAgo(now, h.Key)!.Value,
+                        _lease.View.Peers[h.Key].Restarts.IsLooping(now)
+                    )
                 ),
             _lease.Counters,
             _file.Digest,

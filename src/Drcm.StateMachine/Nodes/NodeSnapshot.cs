@@ -73,4 +73,5 @@ public sealed record NodeSnapshot(
 }
 
 /// <summary>A node's newest report, and the time since it arrived.</summary>
-public sealed record HeardNode(NodeReport Report, TimeSpan Ago);
+/// <param name="IsRestarting">Its daemon starts again and again.</param>
+public sealed record HeardNode(NodeReport Report, TimeSpan Ago, bool IsRestarting = false);

@@ -47,6 +47,18 @@ public sealed class SickDiskStories
     }
 
     [Fact]
+    public void Status_DaemonEndsAgainAndAgain_NamesItUntilARunLasts()
+    {
+        var world = After("plain", 3, [.. Enumerable.Repeat("+2000 kill-daemon n3 - 20", 5), "+1900 wait n1 - 1"]);
+
+        var status = StatusOn(N1, world);
+        Assert.Equal((HealthLevel.Degraded, 0), (Health.Of(status).Level, VoterMargin.Of(status).MayFail));
+        Assert.StartsWith("n3 has trouble of its own: its daemon has started 5 times", Health.Of(status).Sentences[0]);
+        world.RunFor(TimeSpan.FromSeconds(15));
+        Assert.Equal(HealthLevel.Good, Health.Of(StatusOn(N1, world)).Level);
+    }
+
+    [Fact]
     public void Status_OwnerIsSlow_IsANoteAndNothingMoves()
     {
         var world = After("plain", 3, "+0 slow-flushes n1 - 2000", "+0 standby n3 - 1", "+12000 activate n3 - 1");

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
+
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
 /// <summary>What this node knows about another node, and about itself: its own vote has the same conditions.</summary>
@@ -10,6 +12,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     /// <summary>Losses and round trips of keep-alives to the peer; no rule uses them.</summary>
     public LinkCounters Link { get; } = new();
+
+    public RestartMeter Restarts { get; } = new();
 
     public bool IsWitness { get; set; }
 
@@ -101,6 +105,7 @@ internal sealed class Peer(NodeId id, TimeSpan now)
         if (Report is { } last && Incarnation.Value > 0)
             Former = (Incarnation, Window, last.BootId, now);
         IsTwiceNoted = false;
+        Restarts.Start(now);
         Incarnation = incarnation;
         Window = new SequenceWindow();
         BehindSince = null;

@@ -112,6 +112,10 @@ public sealed record NodeLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDiskHanging { get; init; }
 
+    /// <summary>True if its daemon ends and starts again and again. That is a <see cref="Trouble"/> too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRestarting { get; init; }
+
     /// <summary>The voters that no longer renew the node's lease, although it is up in the log.</summary>
     public ImmutableArray<string> ExpiredBy
     {

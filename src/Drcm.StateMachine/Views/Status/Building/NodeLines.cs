@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Meters;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
@@ -28,6 +29,11 @@ internal static class NodeLines
         var id = new NodeId(line.Name);
         if (seen.RecentReportOf(id) is { } report)
             line = WithDisk(line, report);
+        if (seen.State.Level >= FeatureLevel.Sixth && seen.Heard.GetValueOrDefault(id) is { IsRestarting: true })
+        {
+            var trouble = $"its daemon has started {RestartMeter.Starts} times within a minute";
+            line = line with { Trouble = line.Trouble ?? trouble, IsRestarting = true };
+        }
         if (line.Status != NodeStatus.Up)
             return line;
         var expiredBy = seen.State.Voters.Where(voter =>

@@ -118,7 +118,7 @@ internal static class NodeFindings
             {
                 Incidents =
                     isLogged ? [Troubled(node)]
-                    : node.IsDiskHanging ? [Troubled(node) with { Since = null, Why = what }]
+                    : node.IsDiskHanging || node.IsRestarting ? [Troubled(node) with { Since = null, Why = what }]
                     : [],
             };
         }
@@ -220,7 +220,7 @@ internal static class NodeFindings
         && status.Cluster is { HasQuorum: false, Pair: { IsAlone: false, MayGoAlone: true } }
         && status.Nodes.Count(n => n.HasTrouble) == 1
             ? $"{RemedyFromAfar(node)}. If {node.Name} is switched off, the other node continues alone"
-        : RemedyFromAfar(node);
+            : RemedyFromAfar(node);
 
     /// <summary>A note, because a slow disk only makes a failover take longer.</summary>
     private static IEnumerable<Finding> SlowDisks(ClusterStatus status) =>
@@ -238,7 +238,9 @@ internal static class NodeFindings
     /// <summary>Only the node itself knows what helps against its trouble, but it may not answer if its disk hangs.
     /// </summary>
     private static string RemedyFromAfar(NodeLine node) =>
-        node.IsTroubleOver || node.IsDiskHanging ? DiskRemedy(node) : "run drcm status there to see what to do";
+        node.IsRestarting ? "journalctl -u drcm there says why it ends"
+        : node.IsTroubleOver || node.IsDiskHanging ? DiskRemedy(node)
+        : "run drcm status there to see what to do";
 
     public static Incident Troubled(NodeLine node) =>
         new(IncidentKind.NodeTrouble, node.Name, node.Since, Sentences.Troubled(new NodeId(node.Name)), node.Reason);
