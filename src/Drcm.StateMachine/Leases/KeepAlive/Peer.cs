@@ -105,7 +105,6 @@ internal sealed class Peer(NodeId id, TimeSpan now)
         if (Report is { } last && Incarnation.Value > 0)
             Former = (Incarnation, Window, last.BootId, now);
         IsTwiceNoted = false;
-        Restarts.Start(now);
         Incarnation = incarnation;
         Window = new SequenceWindow();
         BehindSince = null;
@@ -118,6 +117,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
         HearExpiries(message.FromIncarnation, message.Sequence, message.Report.Expiries);
         if (Report?.Incarnation == message.FromIncarnation && message.Sequence < _reportSequence)
             return;
+        if (Report is { } last && last.Incarnation != message.FromIncarnation && last.BootId == message.Report.BootId)
+            Restarts.Start(now);
         WatchLag(now, message.Report, ownVersion);
         Report = message.Report;
         _reportSequence = message.Sequence;

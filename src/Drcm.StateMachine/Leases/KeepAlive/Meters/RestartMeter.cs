@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Leases.KeepAlive.Meters;
 
-/// <summary>Notices a daemon that ends and starts again without end. Each of its runs sends keep-alives, so it never
-/// counts as dead. No rule uses the result.</summary>
+/// <summary>Notices a daemon that ends and starts again and again within one boot. Each of its runs sends
+/// keep-alives, so it never counts as dead. No rule uses the result.</summary>
 internal sealed class RestartMeter
 {
     /// <summary>Nobody restarts a daemon by hand so often within a minute.</summary>
