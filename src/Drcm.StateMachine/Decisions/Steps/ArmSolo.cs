@@ -22,11 +22,11 @@ internal static class ArmSolo
                                 + $"the other node is switched off, confirmed by {gone.By}",
                             EventLimits.ReasonCharsMax
                         )
-                    : view.HasProof || Pairs.IgnoresGateways(plan.State)
+                    : view.HasProof || !plan.State.Definition!.GoesAlone || Pairs.IgnoresGateways(plan.State)
                         ? $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
                             + "it had proof that the other node has given its resources up"
                     : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
-                        + $"it reached {plan.State.Definition!.ArbitratorWords}, "
+                        + $"it reached {plan.State.Definition.ArbitratorWords}, "
                         + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and "
                         + "once more after it had stored the generation"
             );

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
@@ -37,9 +38,10 @@ internal static class UnconfirmedSlots
             status.Cluster.HasQuorum
             && !status.Nodes.Any(node => node.Name == status.Cluster.Node && node.Status == NodeStatus.Down)
             && !status.Nodes.Any(node => node.Name == owner.Id.Value && node.Doubt is not null);
-        // A recovery has a quorum before the other nodes have reported what they released.
+        // A recovery, or a node alone, has a quorum before the other nodes have reported what they released.
+        var isAhead = status is { Recovery.Missing.IsEmpty: false } or { Cluster.Pair.IsAlone: true };
         if (seen.RecentReportOf(owner.Id) is not { } report)
-            return isTrusted && status.Recovery is not { Missing.IsEmpty: false } ? [] : owned;
+            return isTrusted && !isAhead ? [] : owned;
         var isNewHere = report.Incarnation != owner.Incarnation || report.Applied < owner.StartedAt;
         if (report.Inherited is not null || (isNewHere && report.Level < FeatureLevel.Fifth))
         {
@@ -52,12 +54,18 @@ internal static class UnconfirmedSlots
         }
         var reported = report.Slots.ToLookup(slot => slot.Slot.Resource);
         var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);
+        // A switchover keeps the slot until the log has its next step. Usually that is a matter of milliseconds.
+        var mayLinger = !ForecastDoubts.Of(status).IsEmpty;
         return owned.Where(slot =>
             reported[slot.Id.Resource].FirstOrDefault(own => IsAbout(own, slot)) is { } newest
-                ? newest is not { Phase: RunPhase.Started, Halt: null }
+                ? newest is not { Phase: RunPhase.Started, Halt: null } || (mayLinger && LacksPrimary(report, slot))
                 : knowsMore
         );
     }
+
+    private static bool LacksPrimary(NodeReport report, SlotState slot) =>
+        slot.Id.Resource.Kind.IsDatabase()
+        && report.Databases.Any(own => own.Database == slot.Id.Resource.Nickname && own.Role != ReplicaRole.Primary);
 
     /// <summary>A slot that has got another home node keeps its token, and a report may have its former name.</summary>
     private static bool IsAbout(SlotReport report, SlotState slot) =>
