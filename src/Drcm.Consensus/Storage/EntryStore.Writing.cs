@@ -47,17 +47,18 @@ internal sealed partial class EntryStore
 
     private void RunChanges()
     {
-        while (Next() is { } change)
+        while (true)
         {
-            change.RunSynchronously(TaskScheduler.Default);
-        }
-
-        Task? Next()
-        {
+            Task? change;
             lock (_sync)
             {
-                return _changes.TryDequeue(out var next) ? next : null;
+                if (!_changes.TryDequeue(out change))
+                {
+                    return;
+                }
             }
+
+            change.RunSynchronously(TaskScheduler.Default);
         }
     }
 

@@ -95,7 +95,8 @@ internal sealed partial class WorldHost
         Begin(beginning.Promises, beginning.First);
         _hasBase = true;
         _core.GenerationBegun(Clock, Log.Base!);
-        _core.LogMembersChanged(Clock, Log.MemberNames);
+        // An effect of that may have killed the daemon.
+        _core?.LogMembersChanged(Clock, Log.MemberNames);
     }
 
     private void Begin(PromiseTable promises, Func<ClusterState, ClusterState> first)
