@@ -222,9 +222,9 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
             await work(limit.Token);
             History.Note(what);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException e)
         {
-            throw new TimeoutException($"not within {time.TotalSeconds} s: {what}");
+            throw new TimeoutException($"not within {time.TotalSeconds} s: {what}", e);
         }
     }
 
