@@ -26,6 +26,9 @@ internal sealed class Leader(
     /// </summary>
     private const int FlushesOfProposal = 3;
 
+    /// <summary>A longer flush was a pause, and says nothing about the next one.</summary>
+    private static readonly TimeSpan FlushMax = TimeSpan.FromSeconds(2);
+
     /// <summary>Pause after a proposal without effect, so that a log engine that refuses proposals does not keep the
     /// processor busy.</summary>
     private static readonly TimeSpan ProposalPause = TimeSpan.FromMilliseconds(20);
@@ -251,7 +254,7 @@ internal sealed class Leader(
         if (decision.Events.IsEmpty)
             return false;
         _reportsProposed = 0;
-        _waitsUntil = now + ProposalTimeout + (SlowestFlush(now) * FlushesOfProposal);
+        _waitsUntil = now + ProposalTimeout + (TimeOrder.Earliest(SlowestFlush(now), FlushMax) * FlushesOfProposal);
         _decidedAfter = LogIndex.None;
         _proposal = (_state.Version, actor);
         effects.Propose(++_proposals, _state.Version, decision.Events, actor);
