@@ -30,6 +30,8 @@ internal sealed partial class CrontabPlace(
     /// stops. It distinguishes an edited template from a damaged installed file.</summary>
     private readonly ConcurrentDictionary<ResourceId, byte[]> _installed = new();
 
+    public CrontabRemovals Removals { get; } = new();
+
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>Records the foreign crontabs that are set aside; null: they are kept, but not reported.</summary>
@@ -81,6 +83,18 @@ internal sealed partial class CrontabPlace(
         }
     }
 
+    /// <summary>Stops the crontab. If drcm has installed it with lease checks, the stop needs no disk.</summary>
+    public async Task<WorkStep> StopAsync(CrontabDefinition crontab)
+    {
+        if (Removals.IsPending(crontab.Id))
+            return WorkStep.Done;
+        if (!isGuarded || !BuiltInScript.Is(crontab) || !_installed.ContainsKey(crontab.Id))
+            return Stop(crontab);
+        if (!await Removals.RemoveAsync(crontab.Id, () => Stop(crontab).Problem is null))
+            LogStays(Logger, crontab.InstalledFile);
+        return WorkStep.Done;
+    }
+
     public WorkStep Stop(CrontabDefinition crontab)
     {
         try
@@ -114,6 +128,8 @@ internal sealed partial class CrontabPlace(
     /// <summary>Checks whether the crontab is installed with the expected content, and corrects its mode.</summary>
     public ProbeResult Probe(CrontabDefinition crontab)
     {
+        if (Removals.IsPending(crontab.Id))
+            return new ProbeResult(ProbeState.Absent, $"{crontab.InstalledFile} is about to be removed");
         byte[] content = [];
         var seen = CrontabProbe.Of(
             crontab,
@@ -305,6 +321,9 @@ internal sealed partial class CrontabPlace(
         File.Move(temporary, path, overwrite: true);
         CronNotice.Give(path);
     }
+
+    [LoggerMessage(2019, LogLevel.Warning, "{File} is removed when its disk allows that; its jobs do not run")]
+    private static partial void LogStays(ILogger logger, string file);
 
     [LoggerMessage(2014, LogLevel.Warning, "drcm has not written {File}, which cm.cfg names; it is kept as {Copy}")]
     private static partial void LogKept(ILogger logger, string file, string copy);

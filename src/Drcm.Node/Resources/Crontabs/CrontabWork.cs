@@ -17,7 +17,9 @@ internal sealed class CrontabWork(CrontabDefinition crontab, CrontabPlace place,
     )
     {
         if (action != ScriptAction.Start)
-            return place.Stop(crontab);
+            return await place.StopAsync(crontab);
+        if (!await place.Removals.EndAsync(crontab.Id, cancellationToken))
+            return new WorkStep("ended while it waited for its disk");
         return await clock.EndAsync(cancellationToken)
             ? place.Start(crontab, token)
             : new WorkStep("ended while it waited for the clock");
