@@ -9,6 +9,8 @@ namespace Drcm.Node.Protection.Guarding;
 /// a frozen one after L, and reports whether the node is guarded. Runs on its own thread.</summary>
 internal sealed unsafe partial class GuardSupervisor : IDisposable
 {
+    private const string NoGuard = "no guard: nothing exclusive is started here until there is one";
+
     /// <summary>Environment variable that decides how the guard is started: by this daemon, or with
     /// <see cref="External"/> by its own systemd unit.</summary>
     public const string Variable = "DRCM_GUARD";
@@ -40,6 +42,7 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     /// <summary>Not guarded at first, as in the core.</summary>
     private volatile GuardStatus _status = new("its guard has not been checked yet", "");
     private long _guard;
+    private int _killed;
     private long _kills;
     private readonly FollowedProcess _process = new();
 
@@ -84,9 +87,12 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
             var isThere = _process.IsThere(id, Volatile.Read(ref header->GuardStart));
             if (isThere && now.Ticks - Volatile.Read(ref header->GuardBeat) > Silence.Ticks)
             {
-                LogFrozen(id, Silence.TotalMilliseconds);
+                if (_killed != id)
+                    LogFrozen(_killed = id, Silence.TotalMilliseconds);
                 GroupKiller.EndProcess(id, header->GuardStart);
-                _process.Forget();
+                // It may wait for a disk, and end only after that.
+                Tell(NoGuard, Remedy);
+                Wait(isThere);
                 continue;
             }
             Judge(isThere, id, now);
@@ -104,7 +110,7 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
         }
         else if (!isThere)
         {
-            Tell("no guard: nothing exclusive is started here until there is one", Remedy);
+            Tell(NoGuard, Remedy);
             Replace(now);
         }
         else
