@@ -32,6 +32,7 @@ internal static class ReadinessAssembly
         )
         {
             Hostname = identity.IsNamed ? null : Dns.GetHostName,
+            ReadState = () => loop.AskAsync((core, _) => core.State),
         };
         var visits = new PeerVisits(self, requests, udp, () => loop.AskAsync((core, _) => core.State.Definition));
         var peers = new PeerReadiness(self, visits, () => loop.AskAsync((core, now) => core.SnapshotAt(now)));

@@ -75,11 +75,17 @@ internal sealed partial class ActionExecutor
             var family = (await _main.OfAsync(request.Resource, Context(request), cancellationToken)).ToHashSet();
             var children = ProcessStat.All().ToLookup(p => p.Parent, p => p.Id);
             for (var parents = family.ToArray(); parents.Length > 0; )
-                parents = [.. parents.SelectMany(p => children[p]).Where(family.Add)];
+                parents =
+                [
+                    .. parents.SelectMany(p => children[p].Where(c => GroupOf(c) == GroupOf(p))).Where(family.Add),
+                ];
             foreach (var process in family)
                 _ = Posix.Kill(process, signal);
             // The end of these processes is no crash.
             _main.Crashes.Forget(request.Resource.Id);
         }
+
+        // A child in another control group, such as a session of sshd, is not part of the resource.
+        static string GroupOf(int process) => BestEffort.Read(() => File.ReadAllText($"/proc/{process}/cgroup"), "");
     }
 }

@@ -2,12 +2,14 @@ using System.Text.Json;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Network;
 using Drcm.Node.Host.Scripts;
+using Drcm.Node.Resources.Probes;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Resources.Checks;
 
@@ -23,6 +25,8 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
 
     /// <summary>Gives the name by which the daemon finds its node; null: <c>--node</c> names it.</summary>
     public Func<string>? Hostname { get; init; }
+
+    public Func<Task<ClusterState>> ReadState { get; init; } = () => Task.FromResult(ClusterState.Empty);
 
     /// <summary>A finding if the node is in the configuration, and its daemon would not find it there at a
     /// start.</summary>
@@ -61,11 +65,38 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
             var now = CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(configFile), ""));
             return (await RunAsync(path, f => Text(f, "prevents"), cancellationToken))
                 ?.InsertRange(0, OfHostname(read.Definition).Concat(OfDirectories(now.Local, read.Local)))
-                .AddRange(OfNewAddresses(now.Definition, read.Definition));
+                .AddRange(OfNewAddresses(now.Definition, read.Definition))
+                .AddRange(await OfNewAnswersAsync(read.Definition, cancellationToken));
         }
         finally
         {
             File.Delete(path);
+        }
+    }
+
+    /// <summary>A mistyped <c>answers</c> would restart a service that is well, again and again.</summary>
+    private async Task<IEnumerable<UnfitReport>> OfNewAnswersAsync(
+        ClusterDefinition? next,
+        CancellationToken cancellationToken
+    )
+    {
+        var (state, monitor) = (await ReadState(), new AnswerMonitor());
+        var changed =
+            from slot in state.Slots.Values
+            where slot.Phase == SlotPhase.Started && slot.Owner == self
+            join row in next?.Resources ?? [] on slot.Id.Resource equals row.Id
+            join former in state.Definition?.Resources ?? [] on row.Id equals former.Id
+            where row.Answers != former.Answers
+            select row;
+        return (await Task.WhenAll(changed.Select(AskAsync))).OfType<UnfitReport>();
+
+        async Task<UnfitReport?> AskAsync(ResourceDefinition row)
+        {
+            var why = await monitor.WhyNotAsync(row, cancellationToken);
+            monitor.Forget(row.Id);
+            return why is null
+                ? null
+                : new UnfitReport($"{row.Id}", $"it runs, but fails its new option answers: {why}");
         }
     }
 

@@ -2,7 +2,9 @@ using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Resources.Checks;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.Views.Forecasts;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -101,6 +103,29 @@ public sealed class HostReadinessTests : IDisposable
 
         Assert.Equal(isFound, found!.Value.Any(f => f.What == "directory:log_dir"));
         Assert.False(Directory.Exists(_directory["new"]));
+    }
+
+    [Theory]
+    [InlineData("n1", true)]
+    [InlineData("n2", false)]
+    public async Task TryAsync_NewAnswersFails_IsFoundWhereTheServiceRuns(string node, bool isFound)
+    {
+        const string text =
+            "[CM_SERVER]\n[CM_SERVICES]\nweb, web, /bin/true\n[CM_NODE]\nnodename = n1\nhostname = h1\n"
+            + "keep_alive_ip = 127.0.0.1\nnode_services = web\n[CM_NODE]\nnodename = n2\nhostname = h2\n"
+            + "keep_alive_ip = 127.0.0.2\nnode_backup_services = n1:web\n";
+        var state = PredictedView.AfterStart(CmConfigReader.Read(text).Definition!);
+        var host = new HostReadiness(new(node), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new())
+        {
+            ReadState = () => Task.FromResult(state),
+        };
+
+        var found = await host.TryAsync(
+            $"{text}[CM_OPTIONS]\nservice:web, answers={FreePort.Next()}, monitor_timeout=10\n",
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal(isFound, found!.Value.Any(f => f.Why.Contains("fails its new option", StringComparison.Ordinal)));
     }
 
     public void Dispose() => _directory.Dispose();
