@@ -6,8 +6,9 @@ namespace Drcm.StateMachine.Configuration.Describing;
 /// the addresses of its host are not known.</param>
 public sealed record SecondNetwork(IPNetwork Network, ImmutableArray<(NodeDefinition Node, string? Address)> Additions)
 {
-    /// <summary>Names of bridges for containers and virtual machines, which end at their host.</summary>
-    private static readonly ImmutableArray<string> InnerBridges =
+    /// <summary>Names of bridges for containers and virtual machines, which end at their host, and of tunnels, which
+    /// need another network.</summary>
+    private static readonly ImmutableArray<string> NoPaths =
     [
         "docker",
         "virbr",
@@ -16,6 +17,11 @@ public sealed record SecondNetwork(IPNetwork Network, ImmutableArray<(NodeDefini
         "incusbr",
         "podman",
         "cni",
+        "tun",
+        "tap",
+        "wg",
+        "tailscale",
+        "zt",
     ];
 
     /// <summary>Docker calls the bridges of further networks <c>br-</c> and this many hexadecimal digits.</summary>
@@ -90,7 +96,7 @@ public sealed record SecondNetwork(IPNetwork Network, ImmutableArray<(NodeDefini
 
     private static bool HasNeighbours(HostAddress own) =>
         own.Interface != HostNetwork.Loopback
-        && !InnerBridges.Any(name => own.Interface.StartsWith(name, StringComparison.Ordinal))
+        && !NoPaths.Any(name => own.Interface.StartsWith(name, StringComparison.Ordinal))
         && !(own.Interface is ['b', 'r', '-', .. { Length: DockerIdChars } id] && id.All(char.IsAsciiHexDigit))
         && !Addresses.IsLinkLocal(own.Address)
         && !own.Address.StartsWith("169.254.", StringComparison.Ordinal)

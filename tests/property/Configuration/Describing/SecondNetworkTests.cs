@@ -23,6 +23,7 @@ public sealed class SecondNetworkTests
     [InlineData("inner0 172.17.0.1/16")]
     [InlineData("docker0 172.17.0.N/16")]
     [InlineData("br-0123456789ab 172.18.0.N/16")]
+    [InlineData("tun0 10.8.0.N/24")]
     [InlineData("lo 10.0.0.N/24")]
     [InlineData("eth0 169.254.0.N/16")]
     [InlineData("eth0 fe80::N/64")]
