@@ -85,6 +85,9 @@ internal static class StatusReport
                         p.Path.Other.ToString(),
                         p.HeardAgo is { } ago ? Math.Round(ago.TotalMilliseconds, 1) : null,
                         p.HeardAgo?.TotalMilliseconds <= deadAfterMs
-                    )),
+                    )
+                    {
+                        IsLost = udp.Paths.SilenceOf(p.Path) >= PathLine.LostAfter,
+                    }),
             ];
 }

@@ -405,7 +405,15 @@ public sealed record PairLine(
 /// <param name="To">Address of the peer.</param>
 /// <param name="HeardMs">Milliseconds since the newest message over this path; null: none yet.</param>
 /// <param name="IsAlive">True if <paramref name="HeardMs"/> is less than D.</param>
-public sealed record PathLine(string From, string To, double? HeardMs, bool IsAlive);
+public sealed record PathLine(string From, string To, double? HeardMs, bool IsAlive)
+{
+    /// <summary>Longer than the restart of a daemon, or the opening of its ports for a new address.</summary>
+    public static readonly TimeSpan LostAfter = TimeSpan.FromSeconds(20);
+
+    /// <summary>True if nothing has arrived over it for <see cref="LostAfter"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLost { get; init; }
+}
 
 /// <summary>A counter of this daemon since its start.</summary>
 /// <param name="Name">What is counted: <c>datagrams_rejected</c>, <c>connections_rejected</c>.</param>

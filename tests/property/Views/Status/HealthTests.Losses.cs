@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
@@ -33,5 +34,21 @@ public sealed partial class HealthTests
             health.Findings.Where(f => f.Code == "packet-loss").Select(f => (f.Severity, f.Sentence))
         );
         Assert.Equal(what, health.Incidents.FirstOrDefault(i => i.Kind == IncidentKind.PacketLoss)?.What);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevel.Fifth, HealthLevel.Good)]
+    [InlineData(FeatureLevel.Sixth, HealthLevel.Degraded)]
+    public void Of_SecondPathHasNeverWorked_IsAFindingAfterTheUpgrade(int level, HealthLevel expected)
+    {
+        PathLine working = new("10.0.0.1", "10.0.0.2", 10, IsAlive: true);
+        PathLine dead = new("10.1.0.1", "10.1.0.2", null, IsAlive: false) { IsLost = true };
+        var status = Good with
+        {
+            Cluster = Good.Cluster with { FeatureLevel = level },
+            Nodes = [Node("n1"), Node("n2") with { Paths = [working, dead] }],
+        };
+
+        Assert.Equal(expected, Health.Of(status).Level);
     }
 }

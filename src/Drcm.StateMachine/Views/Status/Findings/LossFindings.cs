@@ -12,7 +12,34 @@ internal static class LossFindings
     /// find the node.</summary>
     private const int PercentOfSuspicion = 5;
 
-    public static IEnumerable<Finding> Of(ClusterStatus status)
+    public static IEnumerable<Finding> Of(ClusterStatus status) => [.. Gaps(status), .. DeadPaths(status)];
+
+    /// <summary>A path that loses everything has no gaps. Only the answering node's own paths are known.</summary>
+    private static IEnumerable<Finding> DeadPaths(ClusterStatus status)
+    {
+        var dead = status
+            .Nodes.Where(node => node.IsUp && node.Paths.Any(path => path.IsAlive))
+            .SelectMany(node => node.Paths.Where(path => path.IsLost).Select(path => (node.Name, Path: path)))
+            .ToList();
+        if (dead.Count == 0 || status.Cluster.FeatureLevel < FeatureLevel.Sixth)
+            yield break;
+        ImmutableArray<string> others = [.. dead.Select(pair => pair.Name).Distinct()];
+        var self = status.Cluster.Node;
+        var what = $"A keep-alive path between {self} and {Names(others)} is dead";
+        var why = $"nothing arrives at {dead[0].Path.From} from {dead[0].Path.To}";
+        yield return new(
+            HealthLevel.Degraded,
+            "path-dead",
+            [self, .. others],
+            $"{what}: {why}",
+            "check that network, and whether firewalls let drcm's ports pass there"
+        )
+        {
+            Incidents = [new Incident(IncidentKind.PacketLoss, self, null, what, why) { Others = others }],
+        };
+    }
+
+    private static IEnumerable<Finding> Gaps(ClusterStatus status)
     {
         var up = NodesWith(status, node => node.Status == NodeStatus.Up);
         var links = status
