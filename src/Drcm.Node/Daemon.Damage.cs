@@ -26,9 +26,6 @@ internal sealed partial class Daemon
         }
         if (damage is null)
             return;
-        // Of two voters, the other one can continue alone only while this daemon is dead (T4).
-        if (parts.Identity.Places.Nodes.Count(node => node.IsVoter) == 2)
-            throw new LogDamagedException(damage);
         parts.Log.StayOut(damage);
         LogStaysOut(damage);
     }

@@ -53,6 +53,8 @@ internal sealed partial class NodeLoop
                 : null;
         var spool = _promiseTrouble ?? log ?? disk;
         var damage = _parts.Log.Damage is null ? null : "it cannot use its log";
+        if (damage is not null)
+            _core.LogLost();
         Step(now => _core.Trouble(now, damage ?? _tableTrouble ?? spool, isOfSpool: spool is not null));
     }
 

@@ -98,9 +98,11 @@ public partial class NodeCore
         // A discarded node gets no other log, and without one it would never probe for leftover resources.
         if (IsDiscarded && _reconciler.WaitsToLook)
             return;
-        if (!_reconciler.HoldsExclusive && !_reconciler.IsActing)
+        if (IsReleased)
             _generations.TakeOver(newer);
     }
+
+    private bool IsReleased => !_reconciler.HoldsExclusive && !_reconciler.IsActing;
 
     private void RestartIfNeeded()
     {
@@ -133,10 +135,19 @@ public partial class NodeCore
         return _lease.View.Promises.IsFlushed ? SoloObstacle.None : SoloObstacle.Flushing;
     }
 
+    /// <summary>This run cannot use its log. One of two voters gives up, because the other has no majority (T7).
+    /// </summary>
+    public void LogLost()
+    {
+        if (_options.Definition.Nodes.Count(node => node.IsVoter) != 2)
+            return;
+        _pair.GivingUp.LoseLog();
+        _held.EndInherited();
+    }
+
     private void GiveUp(TimeSpan now, NodeId peer)
     {
-        var isReleased = !_reconciler.HoldsExclusive && !_reconciler.IsActing;
-        if (_pair.GivingUp.Step(now, peer, isReleased, by => Takeover.IsPossible(State, Seen(now), by)) is not { } news)
+        if (_pair.GivingUp.Step(now, peer, IsReleased, by => Takeover.IsPossible(State, Seen(now), by)) is not { } news)
             return;
         _effects.Note(news);
         _held.EndInherited();
@@ -156,12 +167,12 @@ public partial class NodeCore
 
     private void AnswerWithProof(TimeSpan now, Message message)
     {
-        if (
-            _pair.GivingUp.IsSilent
-            && message is KeepAliveMessage alive
-            && alive.From == Peer
-            && alive.Generation >= Generation
-        )
+        // Without a log, this node knows neither its peer nor its slots, so its report could hold nothing back.
+        var mayAnswer =
+            _pair.GivingUp.Phase == GivingUpPhase.WithoutLog
+                ? IsReleased
+                : _pair.GivingUp.IsSilent && message.From == Peer;
+        if (mayAnswer && message is KeepAliveMessage alive && alive.Generation >= Generation)
             _effects.Send(alive.From, _lease.ProofFor(now, alive));
     }
 
@@ -177,7 +188,7 @@ public partial class NodeCore
         _effects.Note(
             proof.Report is null
                 ? $"the guard of {proof.From} reports that its daemon is dead and holds nothing exclusive"
-                : $"{proof.From} has given up, because it cannot write its spool"
+                : $"{proof.From} has given up, because it cannot use its spool"
         );
     }
 

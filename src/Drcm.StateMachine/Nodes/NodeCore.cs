@@ -113,6 +113,8 @@ public partial class NodeCore
             _originals.AskSilentNodes(now, State);
             _host.Links.Step(now);
             _reconciler.Notices.Step(now);
+            if (_lease.View.IsStoragePaused(now))
+                _reconciler.StoragePauses(now);
             _lease.Tick(now, _leaseOutputs);
             _leader.Tick(now);
             FollowLinks(now);
@@ -205,6 +207,7 @@ public partial class NodeCore
 
     private void Report(TimeSpan now)
     {
+        var isReturning = _trouble.What is null && _pair.GivingUp.Phase == GivingUpPhase.Silent;
         var report = new NodeReport
         {
             Node = _options.Self,
@@ -216,8 +219,8 @@ public partial class NodeCore
             EditedAfter = _file.EditedAfter(State),
             IsLeaving = _leaving.HasBegun,
             IsHostLeaving = _leaving.IsOfHost,
-            Trouble = _trouble.What ?? "",
-            IsTroubleOver = _options.Level >= FeatureLevel.Fifth && _trouble.IsOver,
+            Trouble = _trouble.What ?? (isReturning ? _pair.GivingUp.Absence : ""),
+            IsTroubleOver = _options.Level >= FeatureLevel.Fifth && (_trouble.IsOver || isReturning),
             CanGoAlone = CanGoAlone(now),
             HoldsExclusive = _reconciler.HoldsExclusive,
             Inherited = _options.Level >= FeatureLevel.Fifth ? _reconciler.InheritedAt(State) : null,

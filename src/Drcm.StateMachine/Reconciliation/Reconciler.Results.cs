@@ -12,6 +12,12 @@ public partial class Reconciler
 
     private static readonly TimeSpan MonitorAgain = TimeSpan.FromSeconds(2);
 
+    private TimeSpan? _storagePausedAt;
+
+    /// <summary>The disks of this node and of all others do not answer now. A resource that waits for its disk has not
+    /// failed: neither a restart nor another node would help.</summary>
+    internal void StoragePauses(TimeSpan now) => _storagePausedAt = now;
+
     /// <summary>Handles the result of an action. The result of an action that is not running here is ignored. Call
     /// <see cref="Step"/> after it.</summary>
     public void Finish(TimeSpan now, ActionResult result, IReconcilerEffects effects)
@@ -199,6 +205,15 @@ public partial class Reconciler
         if (result.Outcome == ActionOutcome.Removed)
         {
             PutBack(resource, now, result, effects);
+            return;
+        }
+        if (
+            (result.IsUnanswered || result.Outcome == ActionOutcome.TimedOut)
+            && _storagePausedAt >= resource.MonitorBegan
+        )
+        {
+            resource.NextMonitor = now;
+            effects.Note($"the monitor of {resource.Id} {Ending(result)}; that does not count while all disks pause");
             return;
         }
         // Somebody has restarted it meanwhile. The next monitor is due, and gives it the time for a start.

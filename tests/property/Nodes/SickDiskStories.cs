@@ -1,5 +1,7 @@
 using Drcm.Simulation.Cluster;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
@@ -56,6 +58,30 @@ public sealed class SickDiskStories
         Assert.StartsWith("n3 has trouble of its own: its daemon has started 5 times", Health.Of(status).Sentences[0]);
         world.RunFor(TimeSpan.FromSeconds(15));
         Assert.Equal(HealthLevel.Good, Health.Of(StatusOn(N1, world)).Level);
+    }
+
+    [Fact]
+    public void Move_DiskOfTheTargetHangs_IsRefused()
+    {
+        var world = After("plain", 3, "+0 pause-disks n2 - 600000", "+10000 wait n1 - 1");
+        var slot = world.Truth.Slots.Values.First(s =>
+            s.Owner == N1
+            && StatusOn(N1, world).Slots.Any(line => line.Slot == $"{s.Id}" && line.Backups.Contains("n2"))
+        );
+        var reports = world.Hosts[N1].Core!.SnapshotAt(world.Hosts[N1].Clock).View.Reports;
+
+        var decision = Decider.Decide(world.Truth, new RequestMove(slot.Id, N2) { Reports = reports });
+
+        Assert.EndsWith("the disk of n2 does not answer", Assert.Single(decision.Refusals).Sentence);
+    }
+
+    [Fact]
+    public void Status_DiskOfTheNodeThatGaveUpWorksAgain_SaysThatItReturns()
+    {
+        var world = After("plain-pair", 2, "+0 pause-disks n1 - 15000", "+15500 wait n2 - 1");
+
+        var down = Assert.Single(Health.Of(StatusOn(N2, world)).Findings, f => f.Code == "node-down");
+        Assert.StartsWith("drcmd runs there, but it has given up, and returns when", down.Remedy);
     }
 
     [Fact]

@@ -48,6 +48,21 @@ public sealed class AnswerStories
     }
 
     [Fact]
+    public void Monitor_AllDisksPausedMeanwhile_OnlyTheNextOneCounts()
+    {
+        var node = Hanging(Asked);
+        var monitors = 0;
+        node.Answer = _ => ++monitors == 1 ? ActionOutcome.Failed : null;
+
+        node.Step();
+        node.StoragePauses();
+        node.Run();
+
+        Assert.Equal((2, 0), (monitors, Assert.Single(node.Reports).Failures));
+        Assert.Empty(node.Done);
+    }
+
+    [Fact]
     public void Maintenance_NoAnswer_NothingIsDone()
     {
         var node = Hanging(Asked);

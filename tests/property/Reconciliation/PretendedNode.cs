@@ -115,6 +115,8 @@ internal sealed class PretendedNode : IReconcilerEffects
     /// <summary>Number of actions that were requested and not carried out yet.</summary>
     public int Asked => _asked.Count;
 
+    public void StoragePauses() => _reconciler.StoragePauses(Now);
+
     /// <summary>The log takes the resource away from this node; null: all resources.</summary>
     public void Revoke(ResourceId? resource = null) =>
         State = State with

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -155,6 +156,8 @@ internal static class MoveCommand
                 $"{slot.Id} is not free yet: {slot.Owner} went down with it and still has time to release it"
             );
         }
+        if (board.DiskOf(target) == DiskPace.Hanging)
+            return new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {board.DiskClause(target)}");
         return board.Why(candidate, topology, slot) is { } obstacle
             ? new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {obstacle.Clause(slot.Id)}")
             : null;

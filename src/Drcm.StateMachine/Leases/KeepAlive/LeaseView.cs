@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Leases.KeepAlive.Meters;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -177,6 +178,15 @@ internal sealed class LeaseView
 
     /// <summary>Whether a keep-alive of the node arrived within D/2.</summary>
     public bool IsFresh(TimeSpan now, Peer peer) => peer.HeardAt is { } at && now - at < Timing.DeadAfter / 2;
+
+    /// <summary>Whether this node's disk does not answer, nor that of any node which could take over.</summary>
+    public bool IsStoragePaused(TimeSpan now) =>
+        Flushes.ReportAt(now)?.Pace >= DiskPace.Stalled
+        && !Peers.Values.Any(peer =>
+            peer is { IsWitness: false, Report.Flushes.Pace: < DiskPace.Stalled }
+            && peer.Id != Node.Self
+            && IsFresh(now, peer)
+        );
 
     /// <summary>The projection has changed.</summary>
     public void Follow(TimeSpan now, ClusterState state)

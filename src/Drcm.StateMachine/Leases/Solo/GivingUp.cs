@@ -22,6 +22,12 @@ internal class GivingUp(LeaseView view, TimeSpan memory)
     /// <summary>The proof may have been sent, so this run says nothing else.</summary>
     public bool IsSilent => Phase >= GivingUpPhase.Silent;
 
+    /// <summary>Why the node stays away although its disk works again, as a clause.</summary>
+    public string Absence => $"it has given up, and returns when its disk has worked for {Words.Span(memory)}";
+
+    /// <summary>This run cannot use its log, so it never has a lease, whatever the other node can do.</summary>
+    public void LoseLog() => Phase = GivingUpPhase.WithoutLog;
+
     /// <param name="isRefused">A write to the spool has ended with an error, and none has succeeded since.</param>
     public void SeeSpool(bool isRefused) => _isRefused = isRefused;
 
@@ -82,4 +88,7 @@ internal enum GivingUpPhase
 
     /// <summary>The run has to end: the proof is about all of it.</summary>
     Returning,
+
+    /// <summary>Silent until the other node has begun a new log, which this one then copies.</summary>
+    WithoutLog,
 }

@@ -55,23 +55,6 @@ public sealed class DamagedLogStories : IDisposable
         await UntilAsync(3, "it votes again", s => LoopbackCluster.Votes(s, All) && s.Cluster.LeaseRemainingMs > 0);
     }
 
-    /// <summary>The other node needs the guard's report of a dead daemon to continue alone.</summary>
-    [Fact]
-    public async Task Start_OneOfTwoVotersHasADamagedLog_Ends()
-    {
-        var text = _cluster.Text([1, 2]);
-        _cluster.Start(1, text);
-        _cluster.Start(2, text);
-        await _cluster.UntilSaidAsync(2, "n2 keeps the log", Test);
-        _cluster.Kill(2);
-        await File.WriteAllTextAsync(Path.Combine(_cluster.SpoolOf(2), "raft", "vote"), "damaged", Test);
-
-        _cluster.Start(2, text);
-
-        Assert.Equal(1, await _cluster.ExitAsync(2, Test));
-        Assert.Contains("vote: is damaged", _cluster.SaidBy(2), StringComparison.Ordinal);
-    }
-
     private void MoveSpoolAway(int node) => Directory.Move(_cluster.SpoolOf(node), $"{_cluster.SpoolOf(node)}.old");
 
     /// <summary>Unlike the cluster's own wait, this one does not compare states: there are two histories.</summary>

@@ -108,9 +108,10 @@ internal static class ClusterFindings
                     + (host.HasKey ? ". If that host is not yours any more, block it, then run drcm auth rotate" : "")
             );
         }
-        foreach (
-            var refused in status.Refused.Where(r => r.Node is not null).OrderBy(r => r.Node, StringComparer.Ordinal)
-        )
+        // A node that has given up is refused until it returns, and its finding says why.
+        var given = FindingWords.NodesWith(status, node => node is { IsUp: false, Trouble: not null });
+        var unexplained = status.Refused.Where(r => r.Node is not null && !given.Contains(r.Node));
+        foreach (var refused in unexplained.OrderBy(r => r.Node, StringComparer.Ordinal))
         {
             yield return new(
                 Degraded,

@@ -124,9 +124,11 @@ internal static class NodeFindings
         }
         if (Active(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.Shutdown }) is { IsEmpty: false } leaving)
             yield return Several("node-leaving", leaving, "shutting down", "the next start of drcmd there ends that");
-        // A node that has left the cluster receives no more reports about the files of the others. One that is down
-        // has only missed the change.
-        var differing = Active(n => n is { ConfigMatches: false, Status: not NodeStatus.Down } && !IsUnwritten(n));
+        // A node that has left the cluster receives no more reports about the files of the others. One that is down,
+        // or whose disk hangs, has only missed the change.
+        var differing = Active(n =>
+            n is { ConfigMatches: false, Status: not NodeStatus.Down, IsDiskHanging: false } && !IsUnwritten(n)
+        );
         if (status.Nodes.Any(n => n.Name == self) && !differing.IsEmpty)
         {
             yield return new(

@@ -104,9 +104,17 @@ internal static class SlotFindings
         );
         if (moving.IsEmpty)
             yield break;
-        yield return Lines(status, moving).Select(s => WhyStuck(status, s)).OfType<string>().FirstOrDefault() is { } why
+        var finding = Lines(status, moving).Select(s => WhyStuck(status, s)).OfType<string>().FirstOrDefault()
+            is { } why
             ? Several(Critical, "moving", moving, "starting or stopping", $"that may not end while {why}")
             : Several(Degraded, "moving", moving, "starting or stopping");
+        // After failures, the incident lasts until a start has succeeded, however long the next one takes.
+        yield return finding with
+        {
+            Incidents = Lines(status, moving)
+                .Where(s => s is { Phase: SlotPhase.Assigned, Failures.IsEmpty: false })
+                .Select(RunsNowhere),
+        };
     }
 
     private static Finding TriedAgain(ClusterStatus status, ImmutableArray<string> failing) =>

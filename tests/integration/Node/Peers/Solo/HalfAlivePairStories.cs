@@ -46,6 +46,22 @@ public sealed class HalfAlivePairStories
     }
 
     [Fact]
+    public async Task Log_IsDamagedOnTheOwner_TheOtherNodeServesAndGivesItANewOne()
+    {
+        await using var cluster = await CreateAsync("");
+        var (sick, well) = (cluster.Daemons[0], cluster.Daemons[1]);
+        await StartAsync(cluster);
+
+        // After both were off, only the proof of node1 lets node2 begin (T6).
+        await Task.WhenAll(cluster.Daemons.Select(daemon => daemon.PowerOffAsync(Test)));
+        await File.WriteAllTextAsync(Path.Combine(sick.Host.SpoolDirectory, "raft", "vote"), "damaged", Test);
+        await cluster.UndoFaultsAsync(Test);
+
+        await cluster.UntilAsync(well, "node2 has continued alone", s => s.Cluster.Pair?.Generation > 0, Test);
+        await UntilTogetherAsync(cluster);
+    }
+
+    [Fact]
     public async Task BootAlone_OneHostStaysOff_TheOtherStartsAndCanDoWithoutTheRouter()
     {
         await using var cluster = await CreateAsync("boot_alone = 1");
