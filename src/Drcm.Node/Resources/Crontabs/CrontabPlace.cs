@@ -84,7 +84,7 @@ internal sealed partial class CrontabPlace(
     }
 
     /// <summary>Stops the crontab. If drcm has installed it with lease checks, the stop needs no disk.</summary>
-    public async Task<WorkStep> StopAsync(CrontabDefinition crontab)
+    public async Task<WorkStep> WithdrawAsync(CrontabDefinition crontab)
     {
         if (Removals.IsPending(crontab.Id))
             return WorkStep.Done;

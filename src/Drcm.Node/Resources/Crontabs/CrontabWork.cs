@@ -17,7 +17,7 @@ internal sealed class CrontabWork(CrontabDefinition crontab, CrontabPlace place,
     )
     {
         if (action != ScriptAction.Start)
-            return await place.StopAsync(crontab);
+            return await place.WithdrawAsync(crontab);
         if (!await place.Removals.EndAsync(crontab.Id, cancellationToken))
             return new WorkStep("ended while it waited for its disk");
         return await clock.EndAsync(cancellationToken)

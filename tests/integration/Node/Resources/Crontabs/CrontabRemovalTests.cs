@@ -25,7 +25,7 @@ public sealed class CrontabRemovalTests : IDisposable
         place.Start(crontab, CronHost.Token);
         Directory.CreateDirectory(crontab.HiddenFile);
 
-        Assert.Equal(WorkStep.Done, await place.StopAsync(crontab));
+        Assert.Equal(WorkStep.Done, await place.WithdrawAsync(crontab));
 
         Assert.True(place.Removals.IsPending(crontab.Id));
         Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
