@@ -308,6 +308,9 @@ internal sealed class World
     /// <summary>Rotates the auth key on every reachable host of the newest generation.</summary>
     public void RotateKey()
     {
+        // A rotation needs the log, and a paused disk may still hold up the recovery.
+        if (Truth.Recovery is null)
+            return;
         NewestKey++;
         Say($"the auth key is rotated to number {NewestKey}");
         foreach (var host in _hosts.Where(h => h.IsTakingPart && h.Log == Log))
