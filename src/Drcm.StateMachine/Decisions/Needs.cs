@@ -30,8 +30,9 @@ internal static class Needs
     /// <summary>First stops everything that needs the given slots. A slot that cannot be stopped no longer delays
     /// them.</summary>
     /// <param name="leaving">Slots that are stopped together.</param>
+    /// <param name="waiting">These, and the slots whose stop waits for them.</param>
     /// <returns>A slot that has to stop first; null: there is none, so the given slots may be stopped now.</returns>
-    public static SlotId? StopUsers(Plan plan, ImmutableArray<SlotState> leaving)
+    public static SlotId? StopUsers(Plan plan, ImmutableArray<SlotState> leaving, ImmutableArray<SlotState> waiting)
     {
         var topology = Topology.Of(plan.State.Definition!);
         if (topology.Needs.IsEmpty)
@@ -49,15 +50,17 @@ internal static class Needs
             foreach (var user in users.ToArray())
             {
                 awaited ??= user.Id;
-                // A slot that leaves together with the others still stops before them.
-                if (!plan.IsAboutToStop(user.Id) || leaving.Any(l => l.Id == user.Id))
+                // A slot that leaves together with waiting ones still stops before them.
+                if (!plan.IsAboutToStop(user.Id) || waiting.Any(w => w.Id == user.Id))
                     plan.Revoke(
-                        user,
+                        [user],
                         new Cause(
                             CauseCode.Needs,
                             user.Owner!.Value,
                             Of: topology.NameOf(slot.Id.Resource, topology.Needs[user.Id.Resource])
-                        )
+                        ),
+                        [],
+                        waiting
                     );
             }
         }

@@ -88,7 +88,13 @@ internal sealed class Plan(ClusterState state)
 
     /// <summary>Makes the owner stop slots that move together, after the slots that need them.</summary>
     /// <param name="names">Names of the slots for the sentence; none: the slot's own name is used.</param>
-    public void Revoke(ImmutableArray<SlotState> slots, Cause cause, ImmutableArray<string> names)
+    /// <param name="waiting">Slots whose own stop waits for this one.</param>
+    public void Revoke(
+        ImmutableArray<SlotState> slots,
+        Cause cause,
+        ImmutableArray<string> names,
+        params ImmutableArray<SlotState> waiting
+    )
     {
         // Earlier parts of this decision may already have stopped a slot.
         slots =
@@ -108,7 +114,7 @@ internal sealed class Plan(ClusterState state)
         foreach (var slot in slots)
             _aboutToStop.Add(slot.Id);
         // The DataReel Cluster Manager starts the slots without asking, so waiting would not help.
-        if (cause.Code != CauseCode.Original && Needs.StopUsers(this, slots) is { } user)
+        if (cause.Code != CauseCode.Original && Needs.StopUsers(this, slots, [.. waiting, .. slots]) is { } user)
         {
             Refuse($"{staying} until {user} is stopped, which needs {them}", [.. slots.Select(s => s.Id)]);
             return;
