@@ -24,7 +24,9 @@ internal static class LossTrial
         if (lost.IsEmpty)
             return;
         var said = checks.All();
-        var forecasts = said.Where(status => ForecastDoubts.Of(status).IsEmpty)
+        // A disk near the limit may count as slow only at the takeover.
+        var isSteady = !world.Hosts.Values.Any(host => host.Disk.WasSlowLately(world.Now));
+        var forecasts = said.Where(status => isSteady && ForecastDoubts.Of(status).IsEmpty)
             .DistinctBy(s => s.Cluster.StateDigest)
             .Select(status => (status, ForecastOf(world, status, lost)))
             .ToList();
