@@ -1,4 +1,5 @@
 using Drcm.Consensus;
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
 
 namespace Drcm.Node;
@@ -8,6 +9,8 @@ namespace Drcm.Node;
 /// other nodes declare it down, and its keep-alives tell them why.</content>
 internal sealed partial class Daemon
 {
+    private static readonly TimeSpan DiskPollInterval = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Why this run has found its log unusable; null: it has not.</summary>
     private volatile string? _foundDamage;
 
@@ -28,6 +31,20 @@ internal sealed partial class Daemon
             return;
         parts.Log.StayOut(damage);
         LogStaysOut(damage);
+    }
+
+    /// <summary>After a failed flush, only a new run may use the log. That could not start on a disk that gives errors,
+    /// so this one stays until the disk works: it releases its resources, says why, and gives up in a pair (T7).</summary>
+    private async Task OutlastDiskErrorsAsync()
+    {
+        var failedAt = MonotonicClock.Now;
+        while (
+            !_stopping.IsCancellationRequested
+            && parts.Log.Trouble is not null
+            && parts.Loop.DiskResult is { } disk
+            && !(disk is { Fault: null, Test.EndedAt: not null } && disk.Test.BeganAt > failedAt)
+        )
+            await Task.Delay(DiskPollInterval, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Restarts the daemon without its log, because the projection was made from that log.</summary>

@@ -330,6 +330,11 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             RestartWithoutLog(e);
             return;
         }
+        catch (LogDamagedException e)
+        {
+            LogEnded(part, e.Message);
+            await OutlastDiskErrorsAsync();
+        }
         catch (StartupException e)
         {
             LogEnded(part, e.Message);

@@ -22,6 +22,9 @@ internal sealed partial class NodeLoop
     private string? _tableTrouble;
     private string? _promiseTrouble;
 
+    /// <inheritdoc cref="DiskTester.Newest"/>
+    public DiskResult? DiskResult => _parts.Disk?.Newest;
+
     private void SaveRunTable(RunTable table)
     {
         _tableTriedAt = _parts.Clock.Now;

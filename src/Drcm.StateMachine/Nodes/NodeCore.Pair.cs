@@ -196,7 +196,7 @@ public partial class NodeCore
         _losses.At(now, _held.End) is var loss && loss is not null && _pair.GivingUp.HasBegun
             ? loss with
             {
-                Why = "it has given up, because it could not write its spool",
+                Why = "it has given up, because it could not use its spool",
             }
             : loss;
 }

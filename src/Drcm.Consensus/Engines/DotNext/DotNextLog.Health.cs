@@ -10,8 +10,8 @@ public sealed partial class DotNextLog
     private const int LookEntries = 64;
 
     /// <summary>Why this member does not take part now: its disk refuses writes. Null if there is no problem. The
-    /// member recovers by itself.</summary>
-    public string? Trouble => _store?.Trouble;
+    /// member recovers by itself, except after a failed flush.</summary>
+    public string? Trouble => _store is { Broken: not null } ? "a flush has failed" : _store?.Trouble;
 
     /// <summary>Current positions in the log. Thread-safe.</summary>
     public LogFigures Figures =>
