@@ -40,6 +40,7 @@ public partial class NodeCore
     private readonly StateWatch _watch;
     private NodeReport? _reported;
     private TimeSpan? _lastStep;
+    private TimeSpan? _allStalledAt;
     private NodeId? _unheard;
 
     public NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects)
@@ -113,8 +114,7 @@ public partial class NodeCore
             _originals.AskSilentNodes(now, State);
             _host.Links.Step(now);
             _reconciler.Notices.Step(now);
-            if (_lease.View.IsStoragePaused(now))
-                _reconciler.StoragePauses(now);
+            FollowStorage(now);
             _lease.Tick(now, _leaseOutputs);
             _leader.Tick(now);
             FollowLinks(now);
@@ -178,6 +178,17 @@ public partial class NodeCore
             _host.Ages.NextWake,
             _reconciler.Notices.NextWake
         );
+    }
+
+    /// <summary>After a pause of all disks, this one has as long to return as it takes to call it hanging.</summary>
+    private void FollowStorage(TimeSpan now)
+    {
+        if (!(_lease.View.Flushes.ReportAt(now)?.Pace >= DiskPace.Stalled))
+            return;
+        if (_lease.View.AreOtherDisksStalled(now))
+            _allStalledAt = now;
+        if (now - _allStalledAt < FlushReport.HangsAfter)
+            _reconciler.StoragePauses(now);
     }
 
     private void Reconcile(TimeSpan now)

@@ -15,7 +15,7 @@ internal sealed class PathMonitor
 
     private readonly ConcurrentDictionary<NodeId, Recent> _recent = new();
     private readonly ConcurrentDictionary<NetworkPath, long> _heardAt = new();
-    private readonly ConcurrentDictionary<NetworkPath, TimeSpan> _askedAt = new();
+    private readonly ConcurrentDictionary<IPAddress, TimeSpan> _expectedAt = new();
 
     /// <summary>Records that a message with a valid signature arrived over a path of the cluster.</summary>
     /// <returns>False: the message has already arrived over another path. Two copies over the same path are not noticed
@@ -32,9 +32,12 @@ internal sealed class PathMonitor
     public TimeSpan? HeardAgo(NetworkPath path) =>
         _heardAt.TryGetValue(path, out var at) ? new TimeSpan(Math.Max(0, MonotonicClock.Now.Ticks - at)) : null;
 
-    /// <summary>Like <see cref="HeardAgo"/>, but a path that has never worked counts from the first question.</summary>
+    /// <summary>Like <see cref="HeardAgo"/>, but a path that has never worked counts from <see cref="Expect"/>.</summary>
     public TimeSpan SilenceOf(NetworkPath path) =>
-        HeardAgo(path) ?? MonotonicClock.Now - _askedAt.GetOrAdd(path, MonotonicClock.Now);
+        HeardAgo(path) ?? MonotonicClock.Now - _expectedAt.GetValueOrDefault(path.Other, MonotonicClock.Now);
+
+    /// <summary>Messages should come from this address from now on.</summary>
+    public void Expect(IPAddress other) => _expectedAt.TryAdd(other, MonotonicClock.Now);
 
     private sealed class Recent
     {

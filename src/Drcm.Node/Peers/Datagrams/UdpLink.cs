@@ -118,6 +118,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
             .DistinctBy(p => p.Address)
             .ToDictionary(p => p.Address, p => p.Node);
         _peers = peers;
+        foreach (var address in _peerAddresses.Keys)
+            Paths.Expect(address);
     }
 
     /// <summary>Own addresses that are on no interface of this host now.</summary>

@@ -105,6 +105,8 @@ internal sealed partial class ActionExecutor(
     /// it.</summary>
     public void Follow(ClusterDefinition definition)
     {
+        Answers.Follow(definition);
+
         _agents.Follow(definition);
         _customScripts.Follow(definition);
         _ = _shutdown.FollowAsync(definition);

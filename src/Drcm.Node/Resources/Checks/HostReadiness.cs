@@ -96,7 +96,10 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
             monitor.Forget(row.Id);
             return why is null
                 ? null
-                : new UnfitReport($"{row.Id}", $"it runs, but fails its new option answers: {why}");
+                : new UnfitReport(
+                    $"{row.Id}",
+                    $"it runs there, and would be restarted, because its new answers fails: {why}"
+                );
         }
     }
 

@@ -26,6 +26,9 @@ internal sealed class AnswerMonitor
     /// <summary>Kept across restarts of a resource, with the addresses of its host name.</summary>
     private readonly ConcurrentDictionary<string, NameLookup> _names = new(StringComparer.Ordinal);
 
+    /// <summary>The option of each resource in the configuration in force.</summary>
+    private volatile Dictionary<ResourceId, string> _inForce = [];
+
     /// <summary>Time between two questions to a resource that answers.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -54,6 +57,10 @@ internal sealed class AnswerMonitor
         return null;
     }
 
+    /// <summary>A corrected option also counts for a start that is still waiting for an answer.</summary>
+    public void Follow(ClusterDefinition definition) =>
+        _inForce = definition.Resources.ToDictionary(resource => resource.Id, resource => resource.Answers);
+
     public void Forget(ResourceId resource) => _followed.TryRemove(resource, out _);
 
     private static TimeSpan LimitOf(ResourceDefinition resource) =>
@@ -74,7 +81,7 @@ internal sealed class AnswerMonitor
     private async Task<string?> AskAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
         // The reader of cm.cfg has refused everything that cannot be parsed. A later release may have written the log.
-        if (CheckTarget.OfAnswers(resource.Answers) is not { } target)
+        if (CheckTarget.OfAnswers(_inForce.GetValueOrDefault(resource.Id, resource.Answers)) is not { } target)
             return null;
         var names = _names.GetOrAdd(target.Host!, _ => new NameLookup { KeepsAddresses = true });
         using Probe probe =

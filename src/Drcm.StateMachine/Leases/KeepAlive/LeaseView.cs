@@ -179,10 +179,9 @@ internal sealed class LeaseView
     /// <summary>Whether a keep-alive of the node arrived within D/2.</summary>
     public bool IsFresh(TimeSpan now, Peer peer) => peer.HeardAt is { } at && now - at < Timing.DeadAfter / 2;
 
-    /// <summary>Whether this node's disk does not answer, nor that of any node which could take over.</summary>
-    public bool IsStoragePaused(TimeSpan now) =>
-        Flushes.ReportAt(now)?.Pace >= DiskPace.Stalled
-        && !Peers.Values.Any(peer =>
+    /// <summary>Whether no node that could take over has a disk that answers.</summary>
+    public bool AreOtherDisksStalled(TimeSpan now) =>
+        !Peers.Values.Any(peer =>
             peer is { IsWitness: false, Report.Flushes.Pace: < DiskPace.Stalled }
             && peer.Id != Node.Self
             && IsFresh(now, peer)

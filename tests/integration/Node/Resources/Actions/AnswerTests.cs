@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Drcm.Integration.Tests.Node.Service.Alerts;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.TestHosts;
 using Xunit;
@@ -63,6 +64,34 @@ public sealed class AnswerTests : IDisposable
         listener.Start();
 
         Assert.Equal(ActionOutcome.Succeeded, (await start).Outcome);
+    }
+
+    [Fact]
+    public async Task Ask_OptionIsCorrectedMeanwhile_UsesTheNewOne()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var (web, monitor) = (
+            Slow(watch: "true") with
+            {
+                Answers = $"{FreePort.Next()}",
+                MonitorTimeout = Long,
+            },
+            new AnswerMonitor()
+        );
+        var asked = monitor.WhyNotAsync(web, Test);
+
+        monitor.Follow(
+            CmConfigReader
+                .Read("[CM_SERVER]\n[CM_NODE]\nnodename = a\nhostname = a\nkeep_alive_ip = 127.0.0.1\n")
+                .Definition! with
+            {
+                Resources = [web with { Answers = $"{listener.LocalEndpoint}" }],
+            }
+        );
+
+        Assert.Null(await asked);
+        monitor.Forget(web.Id);
     }
 
     [Fact]

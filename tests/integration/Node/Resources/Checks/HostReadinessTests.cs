@@ -125,7 +125,7 @@ public sealed class HostReadinessTests : IDisposable
             TestContext.Current.CancellationToken
         );
 
-        Assert.Equal(isFound, found!.Value.Any(f => f.Why.Contains("fails its new option", StringComparison.Ordinal)));
+        Assert.Equal(isFound, found!.Value.Any(f => f.Why.Contains("its new answers fails", StringComparison.Ordinal)));
     }
 
     public void Dispose() => _directory.Dispose();
