@@ -38,7 +38,8 @@ internal static class NodeCommand
 
     private static Command Standby()
     {
-        var (node, end, gap) = (NameOrSite(), new EndOptions(), OperatorAction.AcceptGap());
+        var (node, end) = (NameOrSite(), new EndOptions());
+        var (gap, loss) = (OperatorAction.AcceptGap(), OperatorAction.AcceptLoss());
         var command = new Command(
             "standby",
             "move the node's resources to other nodes and start none there until it is activated; it still votes"
@@ -46,13 +47,17 @@ internal static class NodeCommand
         {
             node,
             gap,
+            loss,
         };
         end.AddTo(command);
         return command.Moving(
             async (parsed, client, cancellationToken) =>
             {
                 var name = parsed.GetRequiredValue(node);
-                var request = end.Limit(parsed, new NodeStandbyRequest(name, parsed.GetValue(gap)));
+                var request = end.Limit(
+                    parsed,
+                    new NodeStandbyRequest(name, parsed.GetValue(gap), parsed.GetValue(loss))
+                );
                 return request with { Node = await NodenameAsync(client, name, cancellationToken) };
             }
         );

@@ -69,7 +69,7 @@ internal static class ResourceCommand
             Description = "the node that has to run it; default: cancel an earlier move",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var (end, gap) = (new EndOptions(), OperatorAction.AcceptGap());
+        var (end, gap, loss) = (new EndOptions(), OperatorAction.AcceptGap(), OperatorAction.AcceptLoss());
         var command = new Command(
             "move",
             "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the "
@@ -79,6 +79,7 @@ internal static class ResourceCommand
             resource,
             node,
             gap,
+            loss,
         };
         end.AddTo(command);
         return command.Moving(
@@ -88,7 +89,8 @@ internal static class ResourceCommand
                     new ResourceMoveRequest(
                         await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
                         parsed.GetValue(node),
-                        parsed.GetValue(gap)
+                        parsed.GetValue(gap),
+                        parsed.GetValue(loss)
                     )
                 )
         );

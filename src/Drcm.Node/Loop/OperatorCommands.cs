@@ -62,7 +62,11 @@ internal static class OperatorCommands
             ExpiringRequest { End: { } end } r => WithEnd(Read(actor, r with { End = null }), end),
             ConfigApplyRequest r => ReadConfiguration(r.ConfigText, r.AskedNode, new LogIndex(r.BasedOn)),
             ConfirmDownRequest r => OfNode(r, r.Node, node => Confirmed(node, By(actor, r.Reason))),
-            NodeStandbyRequest r => OfNode(r, r.Node, node => new SetStandby(node) { AcceptsGap = r.AcceptsGap }),
+            NodeStandbyRequest r => OfNode(r, r.Node, node => new SetStandby(node)
+            {
+                AcceptsGap = r.AcceptsGap,
+                AcceptsLoss = r.AcceptsLoss,
+            }),
             NodeActivateRequest r => OfNode(r, r.Node, node => new Activate(node)),
             ResourceMoveRequest r => ReadMove(r),
             ResourceClearRequest r => OfSlotOrGroup(r.Resource, (slot, group) =>
@@ -123,7 +127,11 @@ internal static class OperatorCommands
     private static CommandOrRefusal ReadMove(ResourceMoveRequest request)
     {
         NodeId? target = request.Target is { } node ? new NodeId(node) : null;
-        return OfSlot(request.Resource, slot => new RequestMove(slot, target) { AcceptsGap = request.AcceptsGap });
+        return OfSlot(request.Resource, slot => new RequestMove(slot, target)
+        {
+            AcceptsGap = request.AcceptsGap,
+            AcceptsLoss = request.AcceptsLoss,
+        });
     }
 
     private static CommandOrRefusal ReadSwitch(string? name, SwitchKind kind) =>
@@ -193,7 +201,9 @@ internal static class OperatorCommands
                     new NodeId(push.From),
                     new NodeId(push.To),
                     push.IsComplete,
-                    push.Detail
+                    push.Detail,
+                    push.IsLast,
+                    push.Source
                 ),
                 []
             )

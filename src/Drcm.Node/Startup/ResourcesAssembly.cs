@@ -93,7 +93,9 @@ internal sealed record ResourcesAssembly(
                     push.From.Value,
                     push.To.Value,
                     push.IsComplete,
-                    push.Detail
+                    push.Detail,
+                    push.IsLast,
+                    push.Source
                 );
                 var request = new SyncReportRequest(report);
                 return (await commands.RunAsync($"node:{identity.Id}", request, cancellationToken))?.Outcome

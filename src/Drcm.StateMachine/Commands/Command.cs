@@ -50,6 +50,9 @@ public abstract record MovingCommand : WishCommand
     /// <summary>The operator accepts a gap in a WAL archive.</summary>
     public bool AcceptsGap { get; init; }
 
+    /// <summary>The operator accepts that the target has an old copy of a directory.</summary>
+    public bool AcceptsLoss { get; init; }
+
     internal override WishCommand By(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports) =>
         base.By(state, reports) is MovingCommand move ? move with { Reports = reports } : this;
 }
@@ -156,6 +159,7 @@ public sealed record ReportFencing(NodeId Node, string By, int Attempts, string 
 /// <summary>An owner reports the result of a push.</summary>
 /// <param name="Name">Row of <c>[CM_REPLICATION]</c>.</param>
 /// <param name="Detail">Amount of data, or the reason of the failure.</param>
+/// <param name="IsLast">It began after the stop of the resource.</param>
 public sealed record ReportPush(
     string Name,
     SlotId Slot,
@@ -163,7 +167,9 @@ public sealed record ReportPush(
     NodeId From,
     NodeId To,
     bool IsComplete,
-    string Detail
+    string Detail,
+    bool IsLast = false,
+    PushSource Source = PushSource.Usable
 ) : Command;
 
 /// <summary>The owner of a file system on a DRBD resource reports what DRBD does.</summary>

@@ -363,7 +363,11 @@ public sealed record CronCaughtUp(SlotId Slot, LogIndex Token, NodeId Node, int 
 /// <param name="Slot">The slot whose owner pushed.</param>
 /// <param name="Detail">Amount of data, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
-    : ClusterEvent(ReplicaEventTypes.SyncFinished);
+    : ClusterEvent(ReplicaEventTypes.SyncFinished)
+{
+    /// <summary>The push began after the stop of the resource. False below <see cref="FeatureLevel.Sixth"/>.</summary>
+    public bool IsLast { get; init; }
+}
 
 /// <summary>A push failed or was refused; reported again only when the reason changes. The copy there is
 /// unchanged.</summary>
@@ -371,7 +375,23 @@ public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, Node
 /// <param name="Slot">As in <see cref="SyncFinished"/>.</param>
 /// <param name="Detail">Cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record SyncFailed(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
-    : ClusterEvent(ReplicaEventTypes.SyncFailed);
+    : ClusterEvent(ReplicaEventTypes.SyncFailed)
+{
+    /// <summary>Always <see cref="PushSource.Usable"/> below <see cref="FeatureLevel.Sixth"/>.</summary>
+    public PushSource Source { get; init; }
+}
+
+/// <summary>The owner's directory at a push. The numbers are stored.</summary>
+public enum PushSource
+{
+    Usable = 0,
+
+    /// <summary>It has no file that another node could lack.</summary>
+    Empty = 1,
+
+    /// <summary>It is missing, not mounted, or not wholly readable.</summary>
+    Unusable = 2,
+}
 
 /// <summary>Every configured node knows the features of the level: they are available from here on, and releases that
 /// do not know them are refused.</summary>

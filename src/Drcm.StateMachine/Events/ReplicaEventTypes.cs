@@ -8,14 +8,20 @@ internal static class ReplicaEventTypes
     public static readonly EventType SyncFinished = Of<SyncFinished>(
         "sync.finished",
         (ref f, e) =>
-            new(f.Name(e?.Name), f.Slot(e?.Slot), f.Index(e?.Token), f.Node(e?.From), f.Node(e?.To), f.Text(e?.Detail)),
+            new(f.Name(e?.Name), f.Slot(e?.Slot), f.Index(e?.Token), f.Node(e?.From), f.Node(e?.To), f.Text(e?.Detail))
+            {
+                IsLast = f.HasMore(e?.IsLast == true) && f.Flag(e?.IsLast),
+            },
         (e, _) => new(e.To, e.Slot, e.Token.Value, e.Detail)
     );
 
     public static readonly EventType SyncFailed = Of<SyncFailed>(
         "sync.failed",
         (ref f, e) =>
-            new(f.Name(e?.Name), f.Slot(e?.Slot), f.Index(e?.Token), f.Node(e?.From), f.Node(e?.To), f.Text(e?.Detail)),
+            new(f.Name(e?.Name), f.Slot(e?.Slot), f.Index(e?.Token), f.Node(e?.From), f.Node(e?.To), f.Text(e?.Detail))
+            {
+                Source = f.HasMore(e?.Source > PushSource.Usable) ? f.Member(e?.Source) : default,
+            },
         (e, _) => new(e.To, e.Slot, e.Token.Value, e.Detail)
     );
 

@@ -103,6 +103,10 @@ public sealed record ClusterState
     public ImmutableSortedDictionary<string, DiskState> Disks { get; init; } =
         ImmutableSortedDictionary.Create<string, DiskState>(StringComparer.Ordinal);
 
+    /// <summary>Replicated directories by the name of their row.</summary>
+    public ImmutableSortedDictionary<string, DirectoryState> Directories { get; init; } =
+        ImmutableSortedDictionary.Create<string, DirectoryState>(StringComparer.Ordinal);
+
     /// <summary>The slot that holds each part of an identity (<see cref="SlotState.HeldIdentity"/>). Derived from
     /// <see cref="Slots"/>, not in the digest.</summary>
     public ImmutableSortedDictionary<string, SlotId> Holders { get; init; } =

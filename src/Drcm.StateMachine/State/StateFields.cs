@@ -55,6 +55,9 @@ internal static class StateFields
                 : s.Databases,
             Disks = f.HasValue(s.Disks.Count > 0) ? f.Rows(s.Disks, static d => d.Name, Disk) : s.Disks,
             StopNote = Note(ref f, s.StopNote),
+            Directories = f.HasValue(s.Directories.Count > 0)
+                ? f.Rows(s.Directories, static d => d.Name, Directory)
+                : s.Directories,
         };
     }
 
@@ -103,6 +106,25 @@ internal static class StateFields
                 new(f.Node(o.Key), f.Index(o.Value))
             ),
             DoubtAt = f.HasMore(d?.DoubtAt > LogIndex.None) ? f.Index(d?.DoubtAt) : LogIndex.None,
+        };
+
+    private static DirectoryState Directory(ref StoredFields f, DirectoryState? d) =>
+        new(f.Name(d?.Name), f.LongText(d?.Place), f.Index(d?.KnownAt), f.Node(d?.Writer), f.Index(d?.Token))
+        {
+            Copies = f.Map(d?.Copies ?? ImmutableSortedDictionary<NodeId, DirectoryCopy>.Empty, static (ref f, c) =>
+                new(f.Node(c.Key), f.Part(c.Value, Copy))
+            ),
+        };
+
+    private static DirectoryCopy Copy(ref StoredFields f, DirectoryCopy? c) =>
+        new(f.Index(c?.Token), f.Flag(c?.HasAll))
+        {
+            BehindAt = f.Index(c?.BehindAt),
+            BehindSince = f.Time(c?.BehindSince),
+            HasBooted = f.Flag(c?.HasBooted),
+            HasMissedLastPush = f.Flag(c?.HasMissedLastPush),
+            FailedHandovers = f.Number(c?.FailedHandovers),
+            IsAccepted = f.Flag(c?.IsAccepted),
         };
 
     private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) =>

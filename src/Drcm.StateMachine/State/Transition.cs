@@ -46,6 +46,8 @@ public static class Transition
     internal static Outcome ApplyOne(ClusterState state, EventContext context, ClusterEvent @event)
     {
         var outcome = EventRules.Apply(state, context, @event);
-        return outcome.Next is { } next ? Configuring.Prune(next) : outcome;
+        return outcome.Next is { } next
+            ? DirectoryRecords.After(state, Configuring.Prune(next), context, @event)
+            : outcome;
     }
 }

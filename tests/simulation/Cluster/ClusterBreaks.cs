@@ -321,6 +321,10 @@ internal static class ClusterBreaks
             {
                 Story = "primary-without-quorum",
             },
+            ["starts-on-any-copy"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetCopies }, 1)
+            {
+                Random = new() { HasDirectory = true },
+            },
             ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
             ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(81),
             ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
@@ -334,7 +338,7 @@ internal static class ClusterBreaks
             {
                 Story = "first-push-is-interrupted",
             },
-            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(2258),
+            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(25),
             ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
             ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(65),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)

@@ -121,6 +121,7 @@ internal sealed class NamedByCause
         || StandsBy(home)
         || _after.Definition!.Nodes.First(n => n.Id == home) is not { IsActive: true, IsWitness: false }
         || _isHindered(home, id.Resource)
+        || _after.Directories.Values.Any(directory => !directory.IsCompleteOn(home))
         || (
             _after.Slots.TryGetValue(id, out var slot)
             && (

@@ -45,6 +45,14 @@ internal static class WrongTransitions
             },
         };
 
+    /// <summary>Broken: the leader chooses owners without regard to their copies of directories.</summary>
+    public static DecisionRules ForgetCopies { get; } =
+        new()
+        {
+            Decide = (state, command) =>
+                Decider.Decide(state with { Directories = state.Directories.Clear() }, command),
+        };
+
     /// <summary>Broken: each resource starts and stops without regard to the resources that need it.</summary>
     public static DecisionRules ForgetNeeds { get; } =
         new() { Decide = (state, command) => Decider.Decide(Unneeded(state), command) };

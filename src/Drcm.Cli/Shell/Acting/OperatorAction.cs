@@ -97,6 +97,9 @@ internal static class OperatorAction
     public static Option<bool> AcceptGap() =>
         new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a database" };
 
+    public static Option<bool> AcceptLoss() =>
+        new("--accept-loss") { Description = "also if the next owner has an old copy of a replicated directory" };
+
     /// <summary>Prints the forecast of a dry run, or why the command would be refused.</summary>
     /// <returns>The exit code: as if the command had been given.</returns>
     public static int Foretell(Terminal terminal, ForecastAnswer answer, bool isJson, ShortNames? names = null)

@@ -1,6 +1,7 @@
 using Drcm.Node.Resources.Mounts;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 
 namespace Drcm.Node.Replicas.Directories;
 
@@ -9,21 +10,26 @@ namespace Drcm.Node.Replicas.Directories;
 /// and pushing that would empty the other side.</summary>
 internal static class DirectoryCheck
 {
-    public static string? WhyNotSource(ReplicationDefinition row)
+    public static Ending? WhyNotSource(ReplicationDefinition row)
     {
         if (WhyNotTarget(row) is { } whyNot)
-            return whyNot;
+            return Refusal(whyNot, PushSource.Unusable);
         try
         {
             return !DirectoryInspector.IsEmpty(row.Directory)
                 ? null
-                : $"{row.Directory} is empty, and is not pushed because that could empty the other copies; "
-                    + "mount it, or create a file in it";
+                : Refusal(
+                    $"{row.Directory} is empty, and is not pushed because that could empty the other copies; "
+                        + "mount it, or create a file in it",
+                    PushSource.Empty
+                );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"{row.Directory} cannot be read: {e.Message}";
+            return Refusal($"{row.Directory} cannot be read: {e.Message}", PushSource.Unusable);
         }
+
+        static Ending Refusal(string why, PushSource source) => new(PushOutcome.Refused, why, Source: source);
     }
 
     public static string? WhyNotTarget(ReplicationDefinition row)

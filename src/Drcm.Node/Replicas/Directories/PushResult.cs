@@ -1,4 +1,5 @@
 using Drcm.StateMachine;
+using Drcm.StateMachine.Events;
 
 namespace Drcm.Node.Replicas.Directories;
 
@@ -11,7 +12,7 @@ internal enum PushOutcome
     /// within seconds.</summary>
     Refused,
 
-    /// <summary>The push began, but did not complete. It is repeated at the normal interval.</summary>
+    /// <summary>The push began, but did not complete. It is repeated with growing pauses.</summary>
     Failed,
 
     /// <summary>The push was cancelled, for example because the node lost its lease or the resource.
@@ -26,6 +27,9 @@ internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome
 {
     /// <summary>Monotonic time of its end.</summary>
     public TimeSpan EndedAt { get; init; }
+
+    /// <summary>The state of this node's directory, if that has refused the push.</summary>
+    public PushSource Source { get; init; }
 
     /// <summary>What a complete copy lacks, such as ACLs; empty: nothing.</summary>
     public string Warning { get; init; } = "";

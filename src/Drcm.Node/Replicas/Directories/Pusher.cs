@@ -36,7 +36,7 @@ internal sealed class Pusher(
             cancellationToken.ThrowIfCancellationRequested();
             var ending = await PushAsync(row, to, token, options, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
-            return Result(ending.Outcome, ending.Detail) with { Warning = ending.Warning };
+            return Result(ending.Outcome, ending.Detail) with { Warning = ending.Warning, Source = ending.Source };
         }
         catch (OperationCanceledException)
         {
@@ -64,7 +64,7 @@ internal sealed class Pusher(
     {
         var place = CopyPlace.Of(row);
         if (DirectoryCheck.WhyNotSource(row) is { } unfit)
-            return new(PushOutcome.Refused, unfit);
+            return unfit;
         if (WhyNoTools(row) is { } missing)
             return new(PushOutcome.Refused, missing);
         var (lineage, mounts) = (copies.Of(place.Name), copies.Records.FactsOf(place).Mount);
@@ -102,8 +102,10 @@ internal sealed class Pusher(
         if (permission.WhyNot.Length > 0)
             return new(PushOutcome.Refused, permission.WhyNot);
         // The receiver may have taken seconds to answer.
-        if ((DirectoryCheck.WhyNotSource(row) ?? MountChange(place, mounts)) is { } emptied)
-            return new(PushOutcome.Refused, emptied);
+        if (DirectoryCheck.WhyNotSource(row) is { } emptied)
+            return emptied;
+        if (MountChange(place, mounts) is { } remounted)
+            return new(PushOutcome.Refused, remounted);
         var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
         var transfer = new Transfer(row, to, permission, limit, (words, left) =>
             RsyncAsync(row, to, token, words, left, cancellationToken)

@@ -168,7 +168,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             return;
         var targets = PushRule
             .Targets(state, row.Follows, _self)
-            .Where(t => schedule.IsDue(row, t, owner.Token, state.Nodes[t].Epoch))
+            .Where(t => schedule.IsDue(row, t, owner.Token, PushRule.EpochOf(state, row.Name, t)))
             .ToList();
         // A round without targets still notices an empty directory, for the nodes that return.
         if (targets.Count == 0 && !schedule.IsDue(row, _self, owner.Token, LogIndex.None))
@@ -215,7 +215,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 _changedRows.EndRuns();
                 foreach (var target in targets)
                 {
-                    var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);
+                    var to = state.Definition!.Nodes.First(n => n.Id == target);
+                    var epoch = PushRule.EpochOf(state, row.Name, target);
                     if (!options.IsDryRun)
                         schedule.Begin(target, token, epoch);
                     var result = row.WhyMisrouted(to, state.Definition) is { } why
@@ -237,6 +238,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                         Results.ForgetReported(row.Name, target);
                     if (!isReported || result.Outcome == PushOutcome.Refused)
                         schedule.RetrySoon(target);
+                    else
+                        schedule.End(target, hasFailed: result.Outcome == PushOutcome.Failed);
                 }
             }
             finally
@@ -284,7 +287,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             _self,
             result.To,
             result.Outcome == PushOutcome.Complete,
-            detail
+            detail,
+            options.IsHandover,
+            result.Source
         );
     }
 

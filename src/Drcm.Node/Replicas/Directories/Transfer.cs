@@ -2,13 +2,14 @@ using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>How a push has ended.</summary>
 /// <param name="Warning">What a complete copy lacks; empty: nothing. The detail contains it.</param>
-internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning = "");
+internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning = "", PushSource Source = default);
 
 /// <summary>Runs rsync for one push that the receiver has allowed. Where needed, further runs measure the space for
 /// replaced files, repeat the push without ACLs or attributes that the receiver refuses, and set aside the files that
@@ -111,7 +112,8 @@ internal sealed class Transfer(
                     $"{row.User}@{_target.Address}",
                     row.Directory
                 ),
-            }
+            },
+            Source: RsyncOutput.IsUnreadable(result.ExitCode, result.Output) ? PushSource.Unusable : PushSource.Usable
         );
 
     private string? AsideFolder => Path.GetDirectoryName(permission.Aside);

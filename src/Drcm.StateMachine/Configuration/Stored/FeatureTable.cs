@@ -101,6 +101,7 @@ public static class FeatureTable
         new(FeatureLevel.Sixth, "packet-loss in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.PacketLoss.Word()))
         ),
+        new(FeatureLevel.Sixth, "the copies of replicated directories in the state"),
         .. KindLayout
             .All.Where(k => k.Level > FeatureLevel.First)
             .Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),

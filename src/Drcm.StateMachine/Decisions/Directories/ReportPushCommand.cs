@@ -7,17 +7,23 @@ internal static class ReportPushCommand
 {
     public static void Run(Plan plan, ReportPush command)
     {
-        var detail = Words.Clip(command.Detail);
+        var (detail, isKnown) = (Words.Clip(command.Detail), plan.State.Level >= FeatureLevel.Sixth);
         if (command.IsComplete)
         {
             plan.Emit(
-                new SyncFinished(command.Name, command.Slot, command.Token, command.From, command.To, detail),
+                new SyncFinished(command.Name, command.Slot, command.Token, command.From, command.To, detail)
+                {
+                    IsLast = command.IsLast && isKnown,
+                },
                 $"{command.To} has a complete copy of {command.Name} from {command.From}: {detail}"
             );
             return;
         }
         plan.Emit(
-            new SyncFailed(command.Name, command.Slot, command.Token, command.From, command.To, detail),
+            new SyncFailed(command.Name, command.Slot, command.Token, command.From, command.To, detail)
+            {
+                Source = isKnown ? command.Source : default,
+            },
             $"{command.From} could not push {command.Name} to {command.To}: {detail}"
         );
     }

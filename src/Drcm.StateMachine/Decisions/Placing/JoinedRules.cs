@@ -22,6 +22,8 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
 
     public override bool ComesLast(Unit unit, NodeId node) => Array.Exists(kinds, kind => kind.ComesLast(unit, node));
 
+    public override CopyLag? LagOf(Unit unit, NodeId node) => First(kind => kind.LagOf(unit, node));
+
     public override bool IsMoving(Unit unit) => Array.Exists(kinds, kind => kind.IsMoving(unit));
 
     public override Cause? WhyStop(SlotTopology topology, SlotState slot) =>

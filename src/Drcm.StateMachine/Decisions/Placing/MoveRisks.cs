@@ -10,10 +10,17 @@ internal sealed record MoveRisks(Refusal? Unaccepted, ImmutableArray<string> War
     /// <summary>The answer whatever the operator accepts; null: the move is possible.</summary>
     public Refusal? Impossible { get; init; }
 
+    /// <summary>The answer unless the operator accepts an old copy of the data; null: the target has none.</summary>
+    public Refusal? Loss { get; init; }
+
     /// <summary>Null: the command may go ahead.</summary>
     public static Refusal? Refused(IEnumerable<MoveRisks> risks, MovingCommand command) =>
         risks
-            .Select(risk => risk.Impossible ?? (command.AcceptsGap ? null : risk.Unaccepted))
+            .Select(risk =>
+                risk.Impossible
+                ?? (command.AcceptsGap ? null : risk.Unaccepted)
+                ?? (command.AcceptsLoss ? null : risk.Loss)
+            )
             .FirstOrDefault(refusal => refusal is not null);
 
     public static void Warn(IEnumerable<MoveRisks> risks, Plan plan)

@@ -69,7 +69,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             return new Placed(
                 wanted,
                 slot.Stop is null
-                    ? $"{slot.Id} goes to {wanted}, where an operator wants it"
+                    ? $"{slot.Id} goes to {wanted}, where an operator wants it{Lack(topology, wanted)}"
                     : $"{slot.Id} starts on {wanted} again: an operator restarts it"
             );
         }
@@ -145,13 +145,14 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             : new Placed(null, WhyNobody(topology, slot));
     }
 
-    /// <summary>The candidates in their order, but those with a slow or hanging disk last.</summary>
+    /// <summary>The candidates in their order, but first by the age of their data, and then by their disks.</summary>
     private ImmutableArray<int> Ranked(SlotTopology topology, SlotState? slot)
     {
         var (board, ranked) = (Board, InOrder(topology, slot));
-        return ranked.All(c => board.DiskOf(board.Id(c)) == DiskPace.Good)
-            ? ranked
-            : [.. ranked.OrderBy(c => board.DiskOf(board.Id(c)))];
+        return ranked.All(c => Handicap(c) == default) ? ranked : [.. ranked.OrderBy(Handicap)];
+
+        (int Newer, DiskPace Disk) Handicap(int node) =>
+            (board.Replicas.LagOf(topology.Unit, board.Id(node))?.Newer ?? 0, board.DiskOf(board.Id(node)));
     }
 
     /// <summary>The home node, then the backups that <c>nodes=</c> names, then those at the site of the last owner,
@@ -184,7 +185,14 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         && Companions.Missing(State, topology, node) is null
         && Companions.Left(State, topology, node) is null;
 
-    private string Reason(SlotTopology topology, SlotState slot, NodeId chosen)
+    private string Reason(SlotTopology topology, SlotState slot, NodeId chosen) =>
+        WhyChosen(topology, slot, chosen) + Lack(topology, chosen);
+
+    /// <summary>A sentence about what the node's data lack, to be appended; empty: nothing.</summary>
+    private string Lack(SlotTopology topology, NodeId node) =>
+        Board.Replicas.LagOf(topology.Unit, node) is { } lag ? $". But {lag.Lack}" : "";
+
+    private string WhyChosen(SlotTopology topology, SlotState slot, NodeId chosen)
     {
         if (chosen == slot.Id.Home)
             return Sentences.GoesHome(slot.Id);
@@ -197,7 +205,7 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 ?? (
                     Apart.Beside(state, slot.Id, board.Id(c)) is { } other
                         ? $"{board.Id(c)} runs {other}, which it avoids"
-                        : board.DiskClause(board.Id(c))
+                        : board.DiskClause(board.Id(c)) ?? board.Replicas.LagOf(topology.Unit, board.Id(c))?.Clause
                 )
             )
             .ToArray();

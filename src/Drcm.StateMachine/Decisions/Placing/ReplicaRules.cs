@@ -38,6 +38,9 @@ internal class ReplicaRules
     /// <summary>The node gets the unit only if no other one can take it.</summary>
     public virtual bool ComesLast(Unit unit, NodeId node) => false;
 
+    /// <summary>What the node's copy of the unit's data lacks; null: no node has a newer one.</summary>
+    public virtual CopyLag? LagOf(Unit unit, NodeId node) => null;
+
     /// <summary>The writer of the unit is about to leave its node.</summary>
     public virtual bool IsMoving(Unit unit) => false;
 
@@ -84,4 +87,13 @@ internal class ReplicaRules
 /// <param name="Clause">As in <c>n2 does not have the primary</c>.</param>
 /// <param name="Remedy">What would end it; null: nothing that happens by itself or that a command does.</param>
 /// <param name="Cause">For which the node has to give the slot away, if it has it; null: it keeps it.</param>
-internal sealed record ReplicaObstacle(string Clause, string? Remedy, Cause? Cause = null);
+internal sealed record ReplicaObstacle(string Clause, string? Remedy, Cause? Cause = null)
+{
+    /// <summary>An operator may move the slot there all the same (<see cref="MoveRisks.Loss"/>).</summary>
+    public bool IsAcceptable { get; init; }
+}
+
+/// <param name="Newer">How many copies are newer.</param>
+/// <param name="Clause">As in <c>n2 has an older copy of www</c>.</param>
+/// <param name="Lack">A longer clause with what it lacks, and who has that.</param>
+internal sealed record CopyLag(int Newer, string Clause, string Lack);

@@ -158,7 +158,7 @@ internal static class MoveCommand
         }
         if (board.DiskOf(target) == DiskPace.Hanging)
             return new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {board.DiskClause(target)}");
-        return board.Why(candidate, topology, slot) is { } obstacle
+        return board.Why(candidate, topology, slot) is { Data: not { IsAcceptable: true } } obstacle
             ? new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {obstacle.Clause(slot.Id)}")
             : null;
     }

@@ -33,6 +33,17 @@ public static class PushRule
         return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
     }
 
+    /// <summary>An index that grows whenever the log needs news about a node's copy. A push is then due at once, and its
+    /// result is reported.</summary>
+    public static LogIndex EpochOf(ClusterState state, string row, NodeId to)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        var node = state.Nodes[to];
+        return state.Directories.GetValueOrDefault(row) is { } known
+            ? new LogIndex(Math.Max(known.KnownAt.Value, Math.Max(node.Epoch.Value, node.StartedAt.Value)))
+            : node.Epoch;
+    }
+
     /// <summary>The other nodes that may own the resource and are up, in the order of cm.cfg. The target of a move
     /// comes first, because all last pushes share one time limit.</summary>
     public static ImmutableArray<NodeId> Targets(ClusterState state, ResourceId resource, NodeId self)

@@ -28,6 +28,10 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 
     public static bool IsFull(string output) => Has(output, "No space left", "quota exceeded");
 
+    /// <summary>Whether rsync could not read some files of the source. It has sent the others.</summary>
+    public static bool IsUnreadable(int? exitCode, string output) =>
+        exitCode == Partial && Has(output, "[sender] ", "read errors mapping", "send_files failed to open");
+
     /// <summary>Whether a replaced file could not be moved to <c>--backup-dir</c>. rsync leaves it in place then, and
     /// may still exit with 0. The push counts as failed.</summary>
     public static bool HasNotKept(string output) => Has(output, "keep_backup failed", "make_backup", "backup mkdir");

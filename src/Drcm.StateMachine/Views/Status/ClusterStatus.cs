@@ -154,6 +154,13 @@ public sealed record ClusterStatus(
         init;
     } = [];
 
+    /// <summary>The copies of replicated directories, once their resources have run.</summary>
+    public ImmutableArray<DirectoryCopyLine> DirectoryCopies
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
+
     /// <summary>Data that nodes keep, because drcm would otherwise have destroyed them.</summary>
     public ImmutableArray<SetAsideLine> SetAside
     {

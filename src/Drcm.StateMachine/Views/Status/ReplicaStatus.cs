@@ -8,7 +8,8 @@ namespace Drcm.StateMachine.Views.Status;
 public abstract class ReplicaStatus
 {
     /// <summary>In the order in which their findings are shown.</summary>
-    public static ImmutableArray<ReplicaStatus> All { get; } = [new DatabaseStatus(), new DiskStatus()];
+    public static ImmutableArray<ReplicaStatus> All { get; } =
+    [new DatabaseStatus(), new DiskStatus(), new DirectoryStatus()];
 
     /// <summary>The series of all kinds.</summary>
     public static IEnumerable<ReplicaReading> AllReadings(ClusterStatus status, NodeSnapshot seen) =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Views.Status;
 
@@ -38,7 +39,9 @@ public sealed record PushedReport(
     string From,
     string To,
     bool IsComplete,
-    string Detail
+    string Detail,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsLast = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] PushSource Source = PushSource.Usable
 );
 
 /// <summary>One replicated directory and one node that it is pushed to, as the answering node knows them.</summary>
@@ -66,6 +69,25 @@ public sealed record SyncLine(
     DateTimeOffset? At,
     double? CompleteAgoMs,
     long Copy
+);
+
+/// <summary>What the log knows about one node's copy of a replicated directory.</summary>
+/// <param name="Name">The row of <c>[CM_REPLICATION]</c>.</param>
+/// <param name="Slot">The slot whose owner pushes it.</param>
+/// <param name="Writer">The node that has run that slot last.</param>
+/// <param name="IsBehind">True if the copy has missed pushes, or was never complete.</param>
+/// <param name="BehindSince">Since when it misses them; null: it does not, or was never complete.</param>
+/// <param name="HoldsFailback">True if nothing fails back to this node, because last pushes keep failing.</param>
+/// <param name="AwaitsWriter">True if the node has booted, and waits for the one that has run the slot last.</param>
+public sealed record DirectoryCopyLine(
+    string Name,
+    string Slot,
+    string Node,
+    string Writer,
+    bool IsBehind,
+    DateTimeOffset? BehindSince,
+    bool HoldsFailback,
+    bool AwaitsWriter
 );
 
 /// <summary>The answer to a script that asks whether it may push.</summary>

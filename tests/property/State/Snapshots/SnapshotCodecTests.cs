@@ -67,9 +67,10 @@ public sealed class SnapshotCodecTests
             StopNote = StateSamples.Note,
             Databases = StateSamples.State.Databases.Add("shop", StateSamples.Database),
             Disks = StateSamples.State.Disks.Add("r0", StateSamples.Disk),
+            Directories = StateSamples.State.Directories.Add("www", StateSamples.Directory),
         };
         var body = StateSnapshot.Body(fullest).ToArray();
-        // An array of 23 fields (MessagePack: array 16) becomes one of 24.
+        // An array of 24 fields (MessagePack: array 16) becomes one of 25.
         byte[] later = [.. body[..2], (byte)(body[2] + 1), .. body[3..], 1];
 
         var refusal = Assert.Throws<StateSnapshotException>(() => StateSnapshot.Decode(Wrapped(later, 1)));

@@ -110,6 +110,7 @@ public sealed class SnapshotCoverageTests
                 new("www", "/a", 1, "a push", DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue)
             ),
             ImmutableSortedDictionary<string, DiskState> disks => disks.Add("r0", StateSamples.Disk),
+            ImmutableSortedDictionary<string, DirectoryState> rows => rows.Add("www", StateSamples.Directory),
             ImmutableSortedDictionary<string, WishNote> parts => parts.Add("n1", StateSamples.Note),
             ImmutableSortedDictionary<NodeId, NodeState> nodes => nodes.Remove(new NodeId("n2")),
             ImmutableSortedDictionary<SlotId, SlotState> slots => slots.Remove(slots.Keys.Last()),

@@ -199,4 +199,21 @@ internal static class StateSamples
         };
 
     private static SlotId Other => new(new ResourceId(ResourceKind.Service, "db"), N1);
+
+    public static DirectoryState Directory { get; } =
+        new("www", "ip:web /srv/www", new LogIndex(3), new NodeId("n1"), new LogIndex(9))
+        {
+            Copies = ImmutableSortedDictionary<NodeId, DirectoryCopy>.Empty.Add(
+                new NodeId("n2"),
+                new(new LogIndex(5), HasAll: true)
+                {
+                    BehindAt = new LogIndex(11),
+                    BehindSince = DateTimeOffset.UnixEpoch,
+                    HasBooted = true,
+                    HasMissedLastPush = true,
+                    FailedHandovers = 2,
+                    IsAccepted = true,
+                }
+            ),
+        };
 }

@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Directories;
 
@@ -16,6 +17,7 @@ internal sealed class WorldDirectory
     private const int WriteShare = 15;
 
     private readonly World _world;
+    private readonly StartChecks _starts;
     private readonly SortedDictionary<NodeId, (WorldFolder Folder, WorldPusher Pusher)> _nodes = [];
     private readonly HashSet<int> _superseded = [0];
     private TimeSpan _stepAt;
@@ -23,7 +25,7 @@ internal sealed class WorldDirectory
 
     public WorldDirectory(World world)
     {
-        _world = world;
+        (_world, _starts) = (world, new StartChecks(world, this));
         WritesWhileStopping = world.Percent() < 50;
         foreach (var host in world.Hosts.Values)
         {
@@ -93,6 +95,7 @@ internal sealed class WorldDirectory
     {
         foreach (var (folder, _) in _nodes.Values)
             folder.Advance();
+        _starts.Check();
         if (_world.Now < _stepAt)
             return;
         _stepAt = _world.Now + Step;
@@ -115,5 +118,10 @@ internal sealed class WorldDirectory
         var name = _world.Random.Below(WorldFolder.Names);
         _superseded.Add(folder.Files[name]);
         folder.Put(name, name > 0 && _world.Percent() < 25 ? 0 : ++Writes);
+        if (
+            _world.Truth.Slots[DirectoryCluster.Slot] is { Phase: SlotPhase.Started } slot
+            && slot.Owner == folder.Host.Id
+        )
+            folder.Through = Writes;
     }
 }

@@ -28,6 +28,16 @@ internal sealed class WorldFolder(World world, WorldHost host)
 
     public ImmutableHashSet<int> Aside { get; set; } = [];
 
+    /// <summary>The newest write that was made here while the log had the address started, or that has arrived with
+    /// a complete push.</summary>
+    public int Through { get; set; }
+
+    /// <summary>Pushes to it make no progress.</summary>
+    public bool IsSlow { get; set; }
+
+    /// <summary>As if its sshd were stopped.</summary>
+    public bool RefusesPushes { get; set; }
+
     public CopyLineage Lineage { get; set; } = CopyLineage.None;
 
     public CopyRecord? Record { get; set; }

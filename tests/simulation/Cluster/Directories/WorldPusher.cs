@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 
@@ -20,6 +21,8 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     private (long Life, LogIndex Token) _stopped;
     private TimeSpan _dueAt;
     private bool _isLate;
+    private bool _isLast;
+    private int _through;
 
     private WorldHost Host => own.Host;
 
@@ -65,10 +68,14 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
             (_push, _dueAt) = (null, world.Now);
             _targets.Clear();
         }
-        if (Token is not { } now)
+        if (Token is not { } now || _push?.To.IsSlow == true)
             return;
         if (_push is { } push)
-            Continue(push.To, push.Boot, push.Keeps, push.Next, now);
+        {
+            var isWell = Continue(push.To, push.Boot, push.Keeps, push.Next, now);
+            if (_push is null)
+                Report(push.To.Host.Id, now, isWell);
+        }
         else if (_targets.TryDequeue(out var next))
             Begin(directory.Of(next), now);
         else if (world.Now >= _dueAt && Host.Projection!.Slots[DirectoryCluster.Slot].Phase == SlotPhase.Started)
@@ -88,14 +95,21 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
 
     private void Begin(WorldFolder to, LogIndex token)
     {
+        _isLast = _stopped == (Host.Life, token);
+        if (!TryBegin(to, token))
+            Report(to.Host.Id, token, isComplete: false);
+    }
+
+    private bool TryBegin(WorldFolder to, LogIndex token)
+    {
         if (own.Facts.IsEmpty || own.Lineage.Newest != token)
-            return;
+            return false;
         own.Record = (own.Record ?? new()).Pushing(token, own.Facts, directory.NewRun());
         if (!Accepts(to, token))
-            return;
+            return false;
         var isRefused = CopyRule.WhyNot(Host.Id, own.Lineage, to.Host.Id, to.Lineage) is not null;
         if (isRefused && world.Percent() >= OverwriteShare)
-            return;
+            return false;
         var offered = Rules.CountsPushes
             ? own.Record.AtLeast
             : [.. own.Record.AtLeast.Select(v => v with { Serial = 1 })];
@@ -106,17 +120,19 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
         _isLate = Rules.NamesLateWrites && own.Record.MayPushLateWrites();
         to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted, _isLate);
         directory.EndPushesTo(to);
-        _push = (to, to.Boot, verdict.SetsAside(), 0);
+        (_push, _through) = ((to, to.Boot, verdict.SetsAside(), 0), own.Through);
         if (verdict != CopyVerdict.Continued)
             world.Say($"{Host.Id} pushes to {to.Host.Id}: {verdict}");
+        return true;
     }
 
-    private void Continue(WorldFolder to, int boot, bool keeps, int name, LogIndex token)
+    /// <returns>False: the push has failed.</returns>
+    private bool Continue(WorldFolder to, int boot, bool keeps, int name, LogIndex token)
     {
         _push = null;
         // No rsync outlives a reboot, however short.
         if (!Reaches(to.Host) || to.Boot != boot)
-            return;
+            return false;
         if (name < WorldFolder.Names)
         {
             if (own.Files[name] != 0 || Row.Mode == ReplicationMode.Mirror)
@@ -124,31 +140,39 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
             else if (keeps && Rules.KeepsLeftovers)
                 directory.SetAside(to, name);
             _push = (to, boot, keeps, name + 1);
-            return;
+            return true;
         }
         var hasLateWrites = _isLate && own.Record!.MayPushLateWrites(own.IsQuietSince);
         if (!Accepts(to, token) || to.Record?.Received(token, to.Facts, hasLateWrites) is not { } received)
-            return;
+            return false;
         if (keeps)
             to.Flush();
         (to.Record, to.Lineage, own.Record) = (received, own.Lineage, own.Record!.Pushed());
+        to.Through = _through;
         directory.Pushes++;
-        Report(to.Host.Id, token);
+        return true;
     }
 
-    /// <summary>The failback waits for this report.</summary>
-    private void Report(NodeId to, LogIndex token)
+    /// <summary>Tells the leader what its log does not have yet, and the result of each last push.</summary>
+    private void Report(NodeId to, LogIndex token, bool isComplete)
     {
         var (state, slot) = (Host.Projection!, DirectoryCluster.Slot);
-        if (to != slot.Home || state.Slots[slot].HomeCopies.GetValueOrDefault(Row.Name) > state.Nodes[to].Epoch)
+        var copy = state.Directories.GetValueOrDefault(Row.Name)?.On(to);
+        var isKnown = isComplete
+            ? copy is not ({ IsBehind: true } or { HasBooted: true })
+                && (copy?.Token ?? token) == token
+                && (to != slot.Home || state.Slots[slot].HomeCopies.GetValueOrDefault(Row.Name) > state.Nodes[to].Epoch)
+            : copy is null or { IsBehind: true, HasBooted: false };
+        var source = own.Facts.IsEmpty ? PushSource.Empty : PushSource.Usable;
+        if (isKnown && !_isLast)
             return;
         if (Host.Log.Leader is { } id && world.Hosts[id] is var leader && leader.Log == Host.Log && Reaches(leader))
-            leader.Submit(new ReportPush(Row.Name, slot, token, Host.Id, to, IsComplete: true, ""));
+            leader.Submit(new ReportPush(Row.Name, slot, token, Host.Id, to, isComplete, "", _isLast, source));
     }
 
     private bool Accepts(WorldFolder to, LogIndex token) =>
         Reaches(to.Host)
-        && to.Host.IsTakingPart
+        && to is { RefusesPushes: false, Host.IsTakingPart: true }
         && to.Lineage.Newest <= token
         && PushRule.WhyNotReceive(SideOf(to.Host), to.Host.Id, Host.Id, token) is null;
 

@@ -23,6 +23,8 @@ internal sealed record Remedy(string Text, Command Command)
         {
             ["drcm", "node", "activate", var node] => new Activate(new NodeId(node)),
             ["drcm", "resource", "move", var name] => new RequestMove(SlotOf(status, name), null),
+            ["drcm", "resource", "move", var name, var node] when status.DirectoryCopies.Any(c => c.HoldsFailback) =>
+                new RequestMove(SlotOf(status, name), new NodeId(node)),
             ["drcm", "resource", "start", var name] => new SwitchSlot(SlotOf(status, name), SwitchKind.Start)
             {
                 Group = GroupDefinition.NicknameIn(name) ?? "",

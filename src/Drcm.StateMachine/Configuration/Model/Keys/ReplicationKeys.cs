@@ -108,6 +108,18 @@ internal static class ReplicationKeys
             "via=cmnode2:10.9.0.2",
             FeatureLevel.Fifth
         ),
+        Key(
+            "wait",
+            KeyTypes.SecondsOrZero,
+            TimeSpan.FromMinutes(2),
+            r => r.Wait,
+            (r, value) => r with { Wait = value },
+            "After all nodes were off: how long the resource waits for its last owner, before it starts on an older "
+                + "copy.",
+            "wait=600",
+            FeatureLevel.Sixth,
+            leftOut: "120"
+        ),
     ];
 
     private static ConfigKey<ReplicationDefinition, T> Key<T>(

@@ -4,7 +4,8 @@ namespace Drcm.StateMachine.Views.Protocol.Requests;
 
 /// <summary>A request to move all resources away from a node.</summary>
 /// <param name="AcceptsGap">Also if that may leave a gap in the WAL archive of a database.</param>
-public sealed record NodeStandbyRequest(string? Node, bool AcceptsGap = false)
+/// <param name="AcceptsLoss">Also if the next owner has an old copy of a directory.</param>
+public sealed record NodeStandbyRequest(string? Node, bool AcceptsGap = false, bool AcceptsLoss = false)
     : ExpiringRequest(ControlProtocol.NodeStandby);
 
 /// <summary>A request to end the standby of a node.</summary>

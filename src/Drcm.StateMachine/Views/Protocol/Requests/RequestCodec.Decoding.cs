@@ -89,7 +89,7 @@ public static partial class RequestCodec
     private static ControlRequest? DecodeNode(WireRequest wire) =>
         wire.Command switch
         {
-            ControlProtocol.NodeStandby => new NodeStandbyRequest(wire.Node, wire.AcceptsGap),
+            ControlProtocol.NodeStandby => new NodeStandbyRequest(wire.Node, wire.AcceptsGap, wire.AcceptsLoss),
             ControlProtocol.NodeActivate => new NodeActivateRequest(wire.Node),
             ControlProtocol.ConfirmDown => new ConfirmDownRequest(wire.Node, wire.Reason),
             ControlProtocol.NodeInvite => new NodeInviteRequest(wire.At, wire.Until),
@@ -103,7 +103,12 @@ public static partial class RequestCodec
     private static ControlRequest? DecodeResource(WireRequest wire) =>
         wire.Command switch
         {
-            ControlProtocol.ResourceMove => new ResourceMoveRequest(wire.Resource, wire.Node, wire.AcceptsGap),
+            ControlProtocol.ResourceMove => new ResourceMoveRequest(
+                wire.Resource,
+                wire.Node,
+                wire.AcceptsGap,
+                wire.AcceptsLoss
+            ),
             ControlProtocol.ResourceClear => new ResourceClearRequest(wire.Resource),
             ControlProtocol.ResourceStop => new ResourceStopRequest(wire.Resource),
             ControlProtocol.ResourceStart => new ResourceStartRequest(wire.Resource),

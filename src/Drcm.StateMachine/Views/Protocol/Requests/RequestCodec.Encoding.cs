@@ -68,7 +68,7 @@ public static partial class RequestCodec
     private static WireRequest? EncodeNode(ControlRequest request, WireRequest wire) =>
         request switch
         {
-            NodeStandbyRequest r => wire with { Node = r.Node, AcceptsGap = r.AcceptsGap },
+            NodeStandbyRequest r => wire with { Node = r.Node, AcceptsGap = r.AcceptsGap, AcceptsLoss = r.AcceptsLoss },
             NodeActivateRequest r => wire with { Node = r.Node },
             ConfirmDownRequest r => wire with { Node = r.Node, Reason = r.Reason },
             NodeInviteRequest r => wire with { At = r.SentAt, Until = r.Until },
@@ -86,7 +86,13 @@ public static partial class RequestCodec
     private static WireRequest? EncodeResource(ControlRequest request, WireRequest wire) =>
         request switch
         {
-            ResourceMoveRequest r => wire with { Resource = r.Resource, Node = r.Target, AcceptsGap = r.AcceptsGap },
+            ResourceMoveRequest r => wire with
+            {
+                Resource = r.Resource,
+                Node = r.Target,
+                AcceptsGap = r.AcceptsGap,
+                AcceptsLoss = r.AcceptsLoss,
+            },
             ResourceClearRequest r => wire with { Resource = r.Resource },
             ResourceStopRequest r => wire with { Resource = r.Resource },
             ResourceStartRequest r => wire with { Resource = r.Resource },

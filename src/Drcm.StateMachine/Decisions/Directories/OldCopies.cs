@@ -1,0 +1,166 @@
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
+
+namespace Drcm.StateMachine.Decisions.Directories;
+
+/// <summary>Keeps resources from starting on an old copy of their directories while a newer one is within reach. What
+/// runs together with the resource of a row has the same limits, so that no part starts beside the old copy.</summary>
+internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRules
+{
+    public static string Moving(string slot, string node) =>
+        $"drcm resource move {ShellWords.Quoted(slot)} {ShellWords.Quoted(node)}";
+
+    public static string Accepting(string slot, string node) => $"{Moving(slot, node)} --accept-loss";
+
+    public static string Futile(string row, string node) =>
+        $"the last push of {row} to {node} has failed in two moves, so nothing fails back";
+
+    public override ReplicaObstacle? WhyStale(NodeId node, SlotTopology topology, SlotState slot)
+    {
+        var unit = topology.Unit;
+        if (unit.Members.Any(member => state.Slots.GetValueOrDefault(member.Id)?.IsPlacedOn(node) == true))
+            return null;
+        foreach (var (row, known) in Of(unit))
+        {
+            var copy = known.On(node);
+            var isWanted = Companions.Wanted(state, unit) == node;
+            if (known.IsCompleteOn(node) || (copy.IsAccepted && isWanted))
+                continue;
+            // That cancels the move. The last owner then comes first, if it can run the resource.
+            if (copy.HasMissedLastPush && isWanted)
+                return Obstacle($"the last push of {row.Name} to {node} has failed", $"{node} has a complete copy");
+            if (copy.IsBehind && NewerThan(copy, known) is { } newer)
+                return Obstacle($"{node} has an older copy of {row.Name} than {newer}", $"{node} has a complete copy");
+            if (WaitLeft(row, known, node) > TimeSpan.Zero)
+            {
+                var wait = $"{node} waits up to {Words.Seconds(row.Wait)} after its boot for {known.Writer}";
+                return Obstacle($"{wait} and its newer copy of {row.Name}", "that time is over");
+            }
+        }
+        return null;
+
+        ReplicaObstacle Obstacle(string clause, string remedy) =>
+            new(clause, $"{remedy}, or {Accepting($"{slot.Id}", node.Value)}") { IsAcceptable = true };
+    }
+
+    public override CopyLag? LagOf(Unit unit, NodeId node)
+    {
+        var lags = (
+            from pair in Of(unit)
+            where pair.Known.On(node).IsBehind || !AwaitsLastPush(pair.Row)
+            let newer = pair.Known.Copies.Count(other => IsNewer(other.Value, pair.Known.On(node)))
+            where newer > 0
+            select new CopyLag(newer, $"{node} has an older copy of {pair.Row.Name}", Lack(pair.Known, node))
+        ).ToList();
+        return lags is [var first, ..] ? first with { Newer = lags.Sum(lag => lag.Newer) } : null;
+    }
+
+    /// <summary>All slots that one node runs for another fail back together, after the home node has received every
+    /// change.</summary>
+    public override FailbackVerdict? HoldsFailback(Running running)
+    {
+        var (home, owner) = (running.Home, running.Owner);
+        if (Of(running.Unit).FirstOrDefault(pair => pair.Known.On(home).IsFailbackFutile).Row is { } failed)
+        {
+            var (why, command) = (Futile(failed.Name, home.Value), Moving(running.Names[0], home.Value));
+            return new(Cause: null, Awaited: $"you run {command}: {why}")
+            {
+                Explanation = $"{why}; {command} tries again",
+            };
+        }
+        if (running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).FirstOrDefault() is not { } row)
+            return null;
+        return new FailbackVerdict(Cause: null, Awaited: $"{home} has a complete copy of {row}")
+        {
+            Explanation =
+                $"{home} can take it home again when it has a complete copy of {row}: drcm sync status on {owner}",
+        };
+    }
+
+    public override IEnumerable<MoveRisks> RisksOfMove(Unit unit, NodeId? target) =>
+        from pair in Of(unit)
+        where target is { } node && !pair.Known.IsCompleteOn(node)
+        where pair.Known.On(target!.Value).IsBehind || WaitLeft(pair.Row, pair.Known, target.Value) > TimeSpan.Zero
+        let lack = Lack(pair.Known, target!.Value)
+        let remedy = $"drcm sync status on {pair.Known.Writer} says why. Repeat the command after a complete push"
+        select new MoveRisks(null, [lack])
+        {
+            Loss = new(RefusalCode.NotYet, $"{lack}. {remedy}, or add --accept-loss to serve the old files"),
+        };
+
+    public override IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) =>
+        from slot in state.Definition!.Replications.Select(row => DirectoryRecords.SlotOf(state, row)).Distinct()
+        where slot?.IsPlacedOn(node) == true && !Maintenance.Covers(state, slot.Id)
+        let topology = placement.Board.SlotOf(slot!.Id)!
+        from risks in RisksOfMove(topology.Unit, placement.Refuge(Running.With(state, topology, slot)))
+        select risks;
+
+    /// <summary>How much longer a node that has booted waits for the last owner, which is away. After everything was
+    /// off, that one probably boots too.</summary>
+    public TimeSpan WaitLeft(ReplicationDefinition row, DirectoryState known, NodeId node) =>
+        known.On(node).HasBooted
+        && !HasOutlived(known, node)
+        && known.IsCompleteOn(known.Writer)
+        && state.Nodes.GetValueOrDefault(known.Writer)
+            is { Status: NodeStatus.Down }
+                or { Standby: StandbyKind.Shutdown }
+            ? row.Wait - view.UpFor.GetValueOrDefault(node)
+            : TimeSpan.Zero;
+
+    /// <summary>Whether the last owner still served after the node's boot, so that this is an ordinary failover. One of
+    /// two nodes forgets the other's reports when it continues alone.</summary>
+    private bool HasOutlived(DirectoryState known, NodeId node) =>
+        state.Pair is { IsSolo: true }
+            ? view.HasWatched
+            : view.Reports.GetValueOrDefault(known.Writer)?.Report is { } report
+                && report.Applied >= state.Nodes[node].StartedAt
+                && report.Slots.Any(slot => slot.Token == known.Token);
+
+    /// <summary>Other members of the unit may be free already. They must not go back to the owner meanwhile.</summary>
+    private bool AwaitsLastPush(ReplicationDefinition row) =>
+        DirectoryRecords.SlotOf(state, row)?.Phase == SlotPhase.Revoked;
+
+    private static bool IsNewer(DirectoryCopy copy, DirectoryCopy than) => copy.Stamp.CompareTo(than.Stamp) > 0;
+
+    /// <summary>A clause about all that the log knows.</summary>
+    private static string Lack(DirectoryState known, NodeId node)
+    {
+        var copy = known.On(node);
+        var lack =
+            copy.Token == LogIndex.None ? $"{node} has no complete copy of {known.Name}"
+            : copy.IsBehind ? $"{node} has missed the pushes of {known.Name} since {WishEnd.TimeOf(copy.BehindSince)}"
+            : $"{node} lacks the changes in {known.Name} since the last push";
+        return known.IsCompleteOn(known.Writer) ? $"{lack}, and {known.Writer} has the newest files" : lack;
+    }
+
+    /// <summary>A node that is up with a newer copy. One that an operator takes out of service does not count.
+    /// </summary>
+    private NodeId? NewerThan(DirectoryCopy copy, DirectoryState known) =>
+        known
+            .Copies.Where(other => IsNewer(other.Value, copy) && !other.Value.IsBehind)
+            .Where(other =>
+                state.Nodes.GetValueOrDefault(other.Key)
+                    is { Status: NodeStatus.Up, Standby: StandbyKind.None or StandbyKind.Trouble }
+            )
+            .Select(other => (NodeId?)other.Key)
+            .FirstOrDefault();
+
+    private IEnumerable<(ReplicationDefinition Row, DirectoryState Known)> Of(Unit unit) =>
+        from row in state.Definition!.Replications
+        where state.Directories.ContainsKey(row.Name) && unit.Members.Any(member => member.Id.Resource == row.Follows)
+        select (row, state.Directories[row.Name]);
+
+    /// <summary>Rows whose complete copy the slot's home node has not received since it came up.</summary>
+    private IEnumerable<string> Missing(SlotState slot) =>
+        state.Nodes.GetValueOrDefault(slot.Id.Home) is not { } home
+            ? []
+            : from row in state.Definition!.Replications
+            let followed = state.Slots.GetValueOrDefault(new SlotId(row.Follows, home.Id))
+            where followed is not null && followed.Owner == slot.Owner
+            where followed.HomeCopies.GetValueOrDefault(row.Name) <= home.Epoch
+            select row.Name;
+}

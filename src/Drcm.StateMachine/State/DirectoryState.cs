@@ -1,0 +1,58 @@
+namespace Drcm.StateMachine.State;
+
+/// <summary>What the log knows about the copies of one row of <c>[CM_REPLICATION]</c>.</summary>
+/// <param name="Name">The row.</param>
+/// <param name="Place">Its resource and its path. With another one, nothing is known.</param>
+/// <param name="KnownAt">Index from which it is recorded.</param>
+/// <param name="Writer">The node that has run the resource last.</param>
+/// <param name="Token">The token under which it has run it.</param>
+public sealed record DirectoryState(string Name, string Place, LogIndex KnownAt, NodeId Writer, LogIndex Token)
+{
+    public ImmutableSortedDictionary<NodeId, DirectoryCopy> Copies { get; init; } =
+        ImmutableSortedDictionary<NodeId, DirectoryCopy>.Empty;
+
+    public DirectoryCopy On(NodeId node) => Copies.GetValueOrDefault(node) ?? DirectoryCopy.None;
+
+    /// <summary>Whether the node has every change that any node has made.</summary>
+    public bool IsCompleteOn(NodeId node) => On(node) is { HasAll: true } copy && copy.Token == Token;
+
+    internal DirectoryState With(NodeId node, DirectoryCopy copy) =>
+        On(node) == copy ? this : this with { Copies = Copies.SetItem(node, copy) };
+}
+
+/// <summary>One node's copy of a directory.</summary>
+/// <param name="Token">The newest token under which it was written or has had a complete push; none: never.</param>
+/// <param name="HasAll">It has all changes of that token: as the owner, or by the last push.</param>
+public sealed record DirectoryCopy(LogIndex Token, bool HasAll)
+{
+    public static DirectoryCopy None { get; } = new(LogIndex.None, HasAll: false);
+
+    /// <summary>Index since which it misses pushes, because its node was down or one has failed; none: it gets them.
+    /// </summary>
+    public LogIndex BehindAt { get; init; }
+
+    /// <summary>The wall clock at <see cref="BehindAt"/>, for people only.</summary>
+    public DateTimeOffset BehindSince { get; init; }
+
+    /// <summary>Its host has booted, and no owner has shown itself since.</summary>
+    public bool HasBooted { get; init; }
+
+    /// <summary>The last push of the newest stop has failed.</summary>
+    public bool HasMissedLastPush { get; init; }
+
+    /// <summary>How many last pushes to it have failed in a row.</summary>
+    public int FailedHandovers { get; init; }
+
+    /// <summary>Each failback to it would interrupt the resource in vain, as with a tree that is too large for
+    /// <c>handover</c>.</summary>
+    public bool IsFailbackFutile => FailedHandovers >= 2;
+
+    /// <summary>An operator wants the resource on it, although it may be old.</summary>
+    public bool IsAccepted { get; init; }
+
+    public bool IsBehind => Token == LogIndex.None || BehindAt != LogIndex.None;
+
+    /// <summary>A newer copy has a greater stamp.</summary>
+    internal (LogIndex Token, bool HasAll, long Until) Stamp =>
+        (Token, HasAll, HasAll || !IsBehind ? long.MaxValue : BehindAt.Value);
+}

@@ -1,0 +1,198 @@
+using Drcm.Simulation.Cluster;
+using Drcm.Simulation.Cluster.Directories;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
+using Xunit;
+
+namespace Drcm.Property.Tests.Replicas.Directories;
+
+/// <summary>Which copy of a directory serves, in simulated clusters. With seed 3, n3 is a witness.</summary>
+public sealed class OldCopyStories
+{
+    private static readonly NodeId N1 = new("n1");
+    private static readonly NodeId N2 = new("n2");
+
+    [Fact]
+    public void Takeover_FirstBackupMissesPushes_GoesToTheCurrentCopy()
+    {
+        var world = After(1, "+3000 cut n1 n2 60000\n+3000 power-off n1 - 60000\n+5000 wait n1 - 1");
+
+        Assert.Equal("n3", Slot(world).Owner?.Value);
+        Assert.EndsWith(
+            "n2 has an older copy of www than n3. But n3 lacks the changes in www since the last push, and n1 has the "
+                + "newest files",
+            Slot(world).Reason
+        );
+    }
+
+    [Fact]
+    public void Start_LastOwnerBootsLater_WaitsForIt()
+    {
+        var world = AfterBothWereOff(lastOwnerMs: 60000);
+
+        Assert.Equal((NodeStatus.Up, null), (world.Truth.Nodes[N1].Status, Slot(world).Owner));
+        Assert.Contains("drcm resource move ip:web@n1 n1 --accept-loss", Behind(world).Remedy);
+        Assert.True(world.RunUntil(() => Slot(world).IsPlaced, TimeSpan.FromSeconds(60)));
+        Assert.Equal(N2, Slot(world).Owner);
+    }
+
+    [Fact]
+    public void Start_LastOwnerStaysAway_BeginsOnTheOldCopyAfterTheWait()
+    {
+        var world = AfterBothWereOff(lastOwnerMs: 600000);
+
+        Assert.False(world.RunUntil(() => Slot(world).IsPlaced, TimeSpan.FromSeconds(110)));
+        Assert.True(world.RunUntil(() => Slot(world).IsPlaced, TimeSpan.FromSeconds(10)));
+        Assert.Matches(
+            "But n1 has missed the pushes of www since .*, and n2 has the newest files$",
+            Slot(world).Reason
+        );
+    }
+
+    [Fact]
+    public void Takeover_DuringTheFirstPushToABackupThatHasBooted_DoesNotWait()
+    {
+        var world = After(3, "+3000 power-off n2 - 3000");
+        Assert.True(world.RunUntil(() => world.Truth.Nodes[N2].Status == NodeStatus.Down, TimeSpan.FromSeconds(3)));
+        world.Directory!.Of(N2).IsSlow = true;
+        world.RunFor(TimeSpan.FromSeconds(6));
+        Assert.True(world.Truth.Directories["www"].On(N2).HasBooted);
+
+        world.Hosts[N1].PowerOff(TimeSpan.FromHours(1));
+
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
+    }
+
+    /// <summary>A member of a group that is free first would otherwise go back and forth.</summary>
+    [Fact]
+    public void Placement_DuringTheLastPush_CountsACurrentCopyAsEqual()
+    {
+        var world = After(3, "+3000 wait n1 - 1");
+        Assert.NotNull(Lag());
+
+        world.Log.Ask(new RequestMove(DirectoryCluster.Slot, N2));
+        Assert.True(world.RunUntil(() => Slot(world).Phase == SlotPhase.Revoked, TimeSpan.FromSeconds(1)));
+
+        Assert.Null(Lag());
+
+        CopyLag? Lag()
+        {
+            var board = new Board(world.Truth, LeaderView.Blind);
+            return board.Replicas.LagOf(board.SlotOf(DirectoryCluster.Slot)!.Unit, N2);
+        }
+    }
+
+    [Fact]
+    public void Move_WhileItWaits_StartsOnTheOldCopyOnlyIfThatIsAccepted()
+    {
+        var world = AfterBothWereOff(lastOwnerMs: 600000);
+        var move = new RequestMove(DirectoryCluster.Slot, N1);
+
+        Assert.Contains("--accept-loss", Assert.Single(Decider.Decide(world.Truth, move).Refusals).Sentence);
+        world.Log.Ask(move with { AcceptsLoss = true });
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N1), TimeSpan.FromSeconds(5)), world.Story);
+    }
+
+    [Fact]
+    public void Standby_BackupMissesPushes_IsRefusedUnlessThatIsAccepted()
+    {
+        var world = After(3, "+3000 wait n1 - 1");
+        world.Directory!.Of(N2).RefusesPushes = true;
+        world.RunFor(TimeSpan.FromSeconds(2));
+        var reports = world.Hosts[N1].Core!.SnapshotAt(world.Hosts[N1].Clock).View.Reports;
+        var standby = new SetStandby(N1) { Reports = reports };
+
+        Assert.StartsWith("n2 has missed the pushes of www since ", Behind(world).Sentence);
+        Assert.Contains("--accept-loss", Assert.Single(Decider.Decide(world.Truth, standby).Refusals).Sentence);
+        world.Log.Ask(standby with { AcceptsLoss = true });
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
+    }
+
+    [Fact]
+    public void Move_LastPushFails_StartsAgainWhereItRan()
+    {
+        var world = After(3, "+3000 wait n1 - 1");
+        var token = Slot(world).Token;
+
+        world.Log.Ask(new RequestMove(DirectoryCluster.Slot, N2));
+        Assert.True(world.RunUntil(() => Slot(world).Phase == SlotPhase.Revoked, TimeSpan.FromSeconds(1)));
+        world.Directory!.Of(N2).RefusesPushes = true;
+
+        Assert.True(world.RunUntil(() => Slot(world).Token > token, TimeSpan.FromSeconds(5)), world.Story);
+        Assert.Equal((N1, null), (Slot(world).Owner, Slot(world).MoveTarget));
+    }
+
+    [Fact]
+    public void Failover_OwnerIsUnfitAndItsLastPushFails_MovesAnyway()
+    {
+        var world = After(3, "+3000 wait n1 - 1");
+
+        world.Hosts[N1].Unplug(TimeSpan.FromMinutes(1));
+        Assert.True(world.RunUntil(() => Slot(world).Phase == SlotPhase.Revoked, TimeSpan.FromSeconds(10)));
+        world.Directory!.Of(N2).RefusesPushes = true;
+
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
+        Assert.Contains("But n2 lacks the changes in www since the last push", Slot(world).Reason);
+    }
+
+    [Theory]
+    [InlineData(PushSource.Usable, true)]
+    [InlineData(PushSource.Empty, false)]
+    [InlineData(PushSource.Unusable, false)]
+    public void Push_Fails_PutsTheCopyBehindOnlyIfTheOwnerHasFiles(PushSource source, bool isBehind)
+    {
+        var state = After(3, "+3000 wait n1 - 1").Truth;
+        var failed = new SyncFailed("www", DirectoryCluster.Slot, state.Directories["www"].Token, N1, N2, "")
+        {
+            Source = source,
+        };
+
+        var next = Transition.Apply(state, new(state.Version.Value + 1), new(default, "node:n1", [new(failed, "")]));
+
+        Assert.Equal(isBehind, next.State.Directories["www"].On(N2).IsBehind);
+    }
+
+    [Fact]
+    public void Failback_EachLastPushFails_IsTriedTwice()
+    {
+        var world = After(3, "+3000 power-off n1 - 5000\n+4000 wait n1 - 1");
+        var tokens = new HashSet<LogIndex>();
+
+        world.RunUntil(
+            () =>
+            {
+                world.Directory!.Of(N1).RefusesPushes = Slot(world).Phase == SlotPhase.Revoked;
+                return tokens.Add(Slot(world).Token) && Slot(world).Owner == N1;
+            },
+            TimeSpan.FromSeconds(40)
+        );
+
+        Assert.Equal((N2, 3), (Slot(world).Owner, tokens.Count));
+        Assert.EndsWith("drcm resource move ip:web@n1 n1", Finding(world, "handover-fails").Remedy);
+    }
+
+    private static SlotState Slot(World world) => world.Truth.Slots[DirectoryCluster.Slot];
+
+    private static Finding Behind(World world) => Finding(world, "copy-behind");
+
+    private static Finding Finding(World world, string code) =>
+        Assert.Single(Health.Of(world.Statements!.StatusOf(world.Hosts[N1])).Findings, found => found.Code == code);
+
+    /// <summary>n2 has served alone, and was shut down for so long. n1 has booted 5 s ago.</summary>
+    private static World AfterBothWereOff(int lastOwnerMs) =>
+        After(3, $"+3000 power-off n1 - 20000\n+10000 shutdown n2 - {lastOwnerMs}\n+15000 wait n1 - 1");
+
+    private static World After(int seed, string steps)
+    {
+        var story = ClusterStory.Parse($"cluster seed={seed} nodes=3 snapshots=0 directory\n{steps}");
+        var run = new ClusterRun(story, WorldRules.WithWords).RunSteps();
+        Assert.True(run.Violation.Length == 0, run.World.Story);
+        return run.World;
+    }
+}
