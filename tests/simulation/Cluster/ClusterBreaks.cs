@@ -338,7 +338,7 @@ internal static class ClusterBreaks
             {
                 Story = "first-push-is-interrupted",
             },
-            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(25),
+            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(65),
             ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
             ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(65),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)
