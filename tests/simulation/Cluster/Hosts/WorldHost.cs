@@ -166,6 +166,8 @@ internal sealed partial class WorldHost : INodeEffects
         if (!IsOn)
             return;
         _world.Say($"{Id} power off for {until.TotalMilliseconds} ms");
+        // A resource may have started in this very step.
+        _world.Statements?.Facts.Record(this);
         End();
         Original.End();
         _boot++;

@@ -53,13 +53,13 @@ internal static class UnconfirmedSlots
             return isQuick && !hasReleased && !lacksSome ? [] : owned;
         }
         var reported = report.Slots.ToLookup(slot => slot.Slot.Resource);
-        var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);
+        var isWhole = report.Applied >= seen.State.ConfiguredAt && !SlotTurns.MayBeCut(report.Slots);
         // A switchover keeps the slot until the log has its next step. Usually that is a matter of milliseconds.
         var mayLinger = !ForecastDoubts.Of(status).IsEmpty;
         return owned.Where(slot =>
             reported[slot.Id.Resource].FirstOrDefault(own => IsAbout(own, slot)) is { } newest
                 ? newest is not { Phase: RunPhase.Started, Halt: null } || (mayLinger && LacksPrimary(report, slot))
-                : knowsMore
+                : isWhole && report.Applied >= slot.Token
         );
     }
 
