@@ -86,8 +86,8 @@ internal sealed partial class EntryStore
     private LogDamagedException Break(FlushFailedException cause)
     {
         var broken = new LogDamagedException(
-            $"a flush failed ({cause.Message}): data in the kernel's cache cannot be trusted; check the disk, "
-                + "then start drcmd again",
+            $"a flush failed ({cause.Message}): data in the kernel's cache cannot be trusted. Check the disk; "
+                + "drcmd restarts when it works again",
             cause
         );
         lock (_sync)

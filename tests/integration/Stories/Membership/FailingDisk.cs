@@ -33,6 +33,13 @@ internal sealed class FailingDisk(string directory, string device) : IAsyncDispo
 
     public void Fail() => File.WriteAllText($"/sys/fs/ext4/{device}/trigger_fs_error", "for a test\n");
 
+    /// <summary>Shrinks the device to nothing. Writes still reach the kernel's cache, so the flush is what fails.</summary>
+    public async Task FailFlushesAsync(CancellationToken cancellationToken)
+    {
+        await MustAsync("truncate", ["--size=0", Image(directory)], cancellationToken);
+        await MustAsync("/usr/sbin/losetup", ["--set-capacity", $"/dev/{device}"], cancellationToken);
+    }
+
     /// <summary>From now on, every write and every flush waits, as on a disk that is busy or about to fail.</summary>
     public Task FreezeAsync() => MustAsync("fsfreeze", ["--freeze", directory], CancellationToken.None);
 

@@ -46,6 +46,30 @@ public sealed class HalfAlivePairStories
     }
 
     [Fact]
+    [Full]
+    public async Task Flush_FailsOnTheOwner_ItsDaemonStaysUpAndTheOtherNodeServes()
+    {
+        Assert.SkipUnless(FailingDisk.IsPossible, "needs a loop device and ext4");
+        await using var cluster = await CreateAsync("");
+        var (sick, well) = (cluster.Daemons[0], cluster.Daemons[1]);
+        await sick.Host.PowerOffAsync(Test);
+        await using var disk = await FailingDisk.MountAsync(sick.Host.SpoolDirectory, DiskMebibytes, Test);
+        await StartAsync(cluster);
+        using var observer = cluster.Observe();
+
+        await disk.FailFlushesAsync(Test);
+        // Any entry makes the log flush. Whether it is committed does not matter.
+        await Record.ExceptionAsync(() => well.Control.CommandAsync(new ResourceRestartRequest("front"), Test));
+
+        await cluster.UntilAsync(well, "node2 serves", s => IsOn(s, "node2"), Test);
+        Assert.True(sick.IsRunning);
+        Assert.Contains(sick.LastLines(int.MaxValue), line =>
+            line.Contains("a flush failed", StringComparison.Ordinal)
+        );
+        Assert.Equal(0, observer.DoubleSamples);
+    }
+
+    [Fact]
     public async Task Log_IsDamagedOnTheOwner_TheOtherNodeServesAndGivesItANewOne()
     {
         await using var cluster = await CreateAsync("");
