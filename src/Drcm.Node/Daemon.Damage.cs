@@ -34,7 +34,8 @@ internal sealed partial class Daemon
     }
 
     /// <summary>After a failed flush, only a new run may use the log. That could not start on a disk that gives errors,
-    /// so this one stays until the disk works: it releases its resources, says why, and gives up in a pair (T7).</summary>
+    /// so this one stays until the disk works: it releases its resources, says why, and gives up in a pair
+    /// (T7).</summary>
     private async Task OutlastDiskErrorsAsync()
     {
         var failedAt = MonotonicClock.Now;

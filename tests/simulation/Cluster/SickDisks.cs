@@ -12,7 +12,7 @@ internal static class SickDisks
     private static readonly string[] Verbs = ["pause-disks", "pause-disks", "fail-disks", "slow-flushes"];
     private static readonly int[] FlushTimes = [20, 80, 80, 500, 2000];
 
-    /// <summary>The disks of the step's other nodes pause with that of its node, and end up to a second later.</summary>
+    /// <summary>The disks of the step's other nodes pause with that of its node, and up to a second longer.</summary>
     public static void Pause(World world, WorldHost host, FaultStep step)
     {
         foreach (var (place, disk) in Of(world, host, step).Index())

@@ -51,7 +51,7 @@ internal static class LinearCommand
         return await LinearProof.RunAsync(seed, runs, members, TimeSpan.FromSeconds(seconds), breakName, json);
     }
 
-    /// <summary>All broken variants but those that need a simulated disk: one that loses power, or a slow one.</summary>
+    /// <summary>All broken variants but those that need a simulated disk, which is slow or loses power.</summary>
     private static IEnumerable<string> Names =>
         Breaks.All.Keys.Where(n => n is not (Breaks.FlushesLie or Breaks.NeverBacksOff));
 

@@ -17,7 +17,7 @@ internal sealed class SlowElection(int seed, LogPlan plan) : ILogRun
     private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>A longer pause of the process can merge the turns of two members, so that a correct log is late.</summary>
+    /// <summary>A longer pause of the process can merge the turns of two members, so a correct log is late.</summary>
     private static readonly TimeSpan ProcessPauseMax = TimeSpan.FromMilliseconds(60);
 
     private readonly SlowStory _story = SlowStory.Of(seed);

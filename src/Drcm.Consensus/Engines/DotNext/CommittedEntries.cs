@@ -144,8 +144,8 @@ internal sealed class CommittedEntries(string directory)
         Stop(
             new LogDamagedException(
                 $"{directory}: entry {index} is committed, but the other nodes have a different one. "
-                    + "Either spools were restored from backups, or the others started a new cluster without this node. "
-                    + "To join them, stop drcmd, move the spool directory away and start drcmd again. "
+                    + "Either spools were restored from backups, or the others started a new cluster without this "
+                    + "node. To join them, stop drcmd, move the spool directory away and start drcmd again. "
                     + "To keep this node's history instead, stop drcmd on all other nodes, then restart it here "
                     + "and run 'drcm cluster recover'"
             )

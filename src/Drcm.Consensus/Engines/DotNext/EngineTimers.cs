@@ -13,7 +13,7 @@ internal static class EngineTimers<TMember>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
     public static extern ref Timestamp HeardAt(RaftCluster<TMember> engine);
 
-    /// <summary>The election timeout in milliseconds. A follower or candidate reads it when it begins to wait.</summary>
+    /// <summary>The election timeout in milliseconds. A follower or candidate reads it before each wait.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]
     public static extern ref int Timeout(RaftCluster<TMember> engine);
 }

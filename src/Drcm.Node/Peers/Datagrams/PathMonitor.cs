@@ -32,7 +32,7 @@ internal sealed class PathMonitor
     public TimeSpan? HeardAgo(NetworkPath path) =>
         _heardAt.TryGetValue(path, out var at) ? new TimeSpan(Math.Max(0, MonotonicClock.Now.Ticks - at)) : null;
 
-    /// <summary>Like <see cref="HeardAgo"/>, but a path that has never worked counts from <see cref="Expect"/>.</summary>
+    /// <summary>Like <see cref="HeardAgo"/>, but a path that never worked counts from <see cref="Expect"/>.</summary>
     public TimeSpan SilenceOf(NetworkPath path) =>
         HeardAgo(path) ?? MonotonicClock.Now - _expectedAt.GetValueOrDefault(path.Other, MonotonicClock.Now);
 

@@ -33,8 +33,8 @@ public static class PushRule
         return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
     }
 
-    /// <summary>An index that grows whenever the log needs news about a node's copy. A push is then due at once, and its
-    /// result is reported.</summary>
+    /// <summary>An index that grows whenever the log needs news about a node's copy. A push is then due at once, and
+    /// its result is reported.</summary>
     public static LogIndex EpochOf(ClusterState state, string row, NodeId to)
     {
         ArgumentNullException.ThrowIfNull(state);

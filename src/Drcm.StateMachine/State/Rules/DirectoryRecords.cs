@@ -103,8 +103,8 @@ internal static class DirectoryRecords
             return known.With(push.To, new(slot.Token, HasAll: push.IsLast) { FailedHandovers = failed });
         }
 
-        /// <summary>Only a failure beside a running resource puts a copy behind. An owner that stops because its link or
-        /// its disk has failed cannot push either, and must not keep the resource from the other nodes.</summary>
+        /// <summary>Only a failure beside a running resource puts a copy behind. An owner that stops because its link
+        /// or its disk has failed cannot push either, and must not keep the resource from the other nodes.</summary>
         private DirectoryCopy Failed(DirectoryCopy copy, PushSource source) =>
             source switch
             {

@@ -33,7 +33,7 @@ internal sealed class FailingDisk(string directory, string device) : IAsyncDispo
 
     public void Fail() => File.WriteAllText($"/sys/fs/ext4/{device}/trigger_fs_error", "for a test\n");
 
-    /// <summary>Shrinks the device to nothing. Writes still reach the kernel's cache, so the flush is what fails.</summary>
+    /// <summary>Shrinks the device to nothing. Writes still reach the kernel's cache, so only flushes fail.</summary>
     public async Task FailFlushesAsync(CancellationToken cancellationToken)
     {
         await MustAsync("truncate", ["--size=0", Image(directory)], cancellationToken);
