@@ -57,6 +57,7 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
         _rows.Add(row);
         ReportMisrouted(row, options.PositionOf("via"));
         ReportExclude(row, values, options.PositionOf("exclude"));
+        ReportEarlyLastPush(row, values[1].At);
         if (row.Exclude.Length == 0 && DatabaseIn(row.Directory) is { } database)
         {
             bag.Warn(
@@ -99,6 +100,28 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
                     ExcludeOf = row.Name,
                 }
             );
+    }
+
+    /// <summary>The last push follows the stop of the row's resource. Earlier members of its group stop after that.
+    /// </summary>
+    private void ReportEarlyLastPush(ReplicationDefinition row, SourcePosition at)
+    {
+        if (row.Handover == TimeSpan.Zero)
+            return;
+        var writers =
+            from @group in definition.Groups
+            from member in @group.Members
+            where member.Kind is ResourceKind.Service or ResourceKind.Application
+            where @group.IsBefore(member, row.Follows)
+            select (@group.Name, member);
+        foreach (var (name, writer) in writers.Take(1))
+        {
+            bag.Warn(
+                at,
+                $"{writer} stops after the last push of {row.Name}, so the next owner lacks its last changes",
+                $"if it writes to {row.Directory}, list {row.Follows} before it in {name}"
+            );
+        }
     }
 
     /// <summary>Judges by cm.cfg alone, so it assumes Debian's default place, and follows no link.</summary>

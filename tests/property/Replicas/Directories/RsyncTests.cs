@@ -80,6 +80,41 @@ public sealed class RsyncTests
         Assert.Equal(isWarned, read.Diagnostics.Any(d => d.What.EndsWith("would overwrite", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("service:app, ip:app", "", true)]
+    [InlineData("ip:app, service:app", "", false)]
+    [InlineData("service:app, ip:app", ", handover=0", false)]
+    public void Read_ServiceThatStopsAfterTheLastPush_Warns(string members, string option, bool isWarned)
+    {
+        var read = CmConfigReader.Read(
+            $"""
+            [CM_SERVER]
+            [CM_IPADDRS]
+            app, 192.0.2.9
+            [CM_SERVICES]
+            app, redis
+            [CM_GROUPS]
+            app, {members}, nodes=a b
+            [CM_REPLICATION]
+            data, ip:app, /srv/app, mirror{option}
+            [CM_NODE]
+            nodename = a
+            hostname = a
+            keep_alive_ip = 192.0.2.1
+            [CM_NODE]
+            nodename = b
+            hostname = b
+            keep_alive_ip = 192.0.2.2
+            """
+        );
+
+        Assert.Single(read.Definition!.Replications);
+        Assert.Equal(
+            isWarned,
+            read.Diagnostics.Any(d => d.What.StartsWith("service:app stops after", StringComparison.Ordinal))
+        );
+    }
+
     [Fact]
     public void Of_MirrorWithLimits_OneArgumentVector()
     {
