@@ -12,8 +12,8 @@ namespace Drcm.Node.Replicas.Directories;
 internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning = "", PushSource Source = default);
 
 /// <summary>Runs rsync for one push that the receiver has allowed. Where needed, further runs measure the space for
-/// replaced files, repeat the push without ACLs or attributes that the receiver refuses, and set aside the files that
-/// only the receiver has.</summary>
+/// replaced files, repeat the push without ACLs or attributes that the receiver refuses, send renamed files, and set
+/// aside the files that only the receiver has.</summary>
 /// <remarks><c>Pusher</c> uses it to copy (push) the directory that <c>row</c> configures to another node. If the
 /// receiver may have changes of its own, <c>permission.Aside</c> names a folder there that keeps the replaced
 /// files.</remarks>
@@ -27,6 +27,9 @@ internal sealed class Transfer(
     Func<ImmutableArray<string>, TimeSpan, Task<ScriptResult>> rsync
 )
 {
+    /// <summary>How often a push is repeated for renamed files. Each run reads the whole tree.</summary>
+    private const int RepeatsMax = 2;
+
     private readonly TimeSpan _deadline = MonotonicClock.Now + limit;
     private readonly RsyncTarget _target = new(
         row.AddressOf(to),
@@ -52,6 +55,8 @@ internal sealed class Transfer(
             var retryTarget = _target.Aside.Length == 0 ? _target : _target with { Aside = $"{_target.Aside}-2" };
             result = await RunRsyncAsync(RsyncWords.Of(row, retryTarget, extras & ~refusedExtras, isDryRun));
         }
+        if (statistics.Deleted > 0 && _target.Aside.Length == 0 && !isDryRun)
+            result = await SendRenamedAsync(result, extras & ~refusedExtras);
         if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
             return Failure(result);
         if (await SetLeftoversAsideAsync(hasSkipped: result.ExitCode != 0) is { } failed)
@@ -59,6 +64,15 @@ internal sealed class Transfer(
         var warning = RsyncOutput.Warning(refusedExtras, to.Id);
         var detail = isDryRun ? $"would push {statistics.Text}" : statistics.Text;
         return new(PushOutcome.Complete, warning.Length == 0 ? detail : $"{detail}; warning: {warning}", warning);
+    }
+
+    /// <summary>If a file is renamed before a run and again during it, rsync deletes the oldest name and sends no
+    /// other. So a run in which files have vanished is repeated, while the time allows.</summary>
+    private async Task<ScriptResult> SendRenamedAsync(ScriptResult result, FileExtras extras)
+    {
+        for (var i = 0; i < RepeatsMax && result.ExitCode == RsyncOutput.Vanished && Left > 2 * result.Elapsed; i++)
+            result = await RunRsyncAsync(RsyncWords.Of(row, _target, extras, isDryRun: false));
+        return result;
     }
 
     /// <returns>Null: everything that the push would replace fits.</returns>
@@ -84,10 +98,9 @@ internal sealed class Transfer(
     }
 
     private Task<ScriptResult> RunRsyncAsync(ImmutableArray<string> words) =>
-        rsync(
-            words,
-            TimeSpan.FromTicks(Math.Max((_deadline - MonotonicClock.Now).Ticks, TimeSpan.TicksPerMillisecond))
-        );
+        rsync(words, TimeSpan.FromTicks(Math.Max(Left.Ticks, TimeSpan.TicksPerMillisecond)));
+
+    private TimeSpan Left => _deadline - MonotonicClock.Now;
 
     private Ending Failure(ScriptResult result) =>
         new(

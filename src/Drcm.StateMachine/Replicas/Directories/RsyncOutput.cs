@@ -9,7 +9,7 @@ namespace Drcm.StateMachine.Replicas.Directories;
 public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 {
     /// <summary>Exit code if files disappeared while they were read: the directory is in use.</summary>
-    private const int Vanished = 24;
+    public const int Vanished = 24;
 
     /// <summary>Exit code if some files or attributes were not transferred.</summary>
     private const int Partial = 23;
