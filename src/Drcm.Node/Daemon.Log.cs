@@ -49,6 +49,9 @@ internal sealed partial class Daemon
     [LoggerMessage(2191, LogLevel.Error, "this node cannot use its log any more, so drcmd restarts without it")]
     private partial void LogRestartsWithoutLog();
 
+    [LoggerMessage(2194, LogLevel.Error, "{Part} has ended, and this node has no vote: {Reason}")]
+    private partial void LogAwaitsDisk(string part, string reason);
+
     [LoggerMessage(
         2192,
         LogLevel.Critical,

@@ -193,7 +193,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             return;
         parts.Guard.Acknowledge();
         if (_foundDamage is { } damage)
-            LogDamageNote.Leave(damage);
+            RestartNote.LogDamage.Leave(damage);
+        else if (_failedFlush is { } failure)
+            RestartNote.FailedFlush.Leave(failure);
         LogNotAnew(SameProcess.BeginAnew());
         lifetime.StopApplication();
     }
@@ -330,12 +332,13 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             RestartWithoutLog(e);
             return;
         }
-        catch (LogDamagedException e)
+        catch (LogDamagedException e) when (parts.Log.Trouble is not null)
         {
-            LogEnded(part, e.Message);
-            await OutlastDiskErrorsAsync();
+            LogAwaitsDisk(part, e.Message);
+            await RestartWhenDiskWorksAsync(e);
+            return;
         }
-        catch (StartupException e)
+        catch (Exception e) when (e is LogDamagedException or StartupException)
         {
             LogEnded(part, e.Message);
         }

@@ -21,7 +21,7 @@ internal sealed record SpoolOpening(
         StartupException.Unless(
             () => Open(identity.Local.SpoolDir, wallClock),
             $"cannot use the spool {identity.Local.SpoolDir}",
-            "make room on its disk, or give it to the account that runs drcmd"
+            "repair its disk, make room there, or give it to the account that runs drcmd"
         );
 
     private static SpoolOpening Open(string spoolDir, TimeProvider wallClock)

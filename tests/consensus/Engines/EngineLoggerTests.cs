@@ -21,6 +21,13 @@ public sealed class EngineLoggerTests : ILogger
         Assert.Equal([.. Enumerable.Repeat((LogLevel.Debug, "lost"), 3), (LogLevel.Warning, "broken")], _lines);
     }
 
+    [Fact]
+    public void Error_AfterAFailedFlush_IsForDebuggingAlone()
+    {
+        new EngineLoggerFactory(this).LogError(new LogDamagedException("a flush failed"), "refused");
+        Assert.Equal([(LogLevel.Debug, "refused")], _lines);
+    }
+
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;
 
     bool ILogger.IsEnabled(LogLevel logLevel) => true;

@@ -3,6 +3,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Explanations;
@@ -349,6 +350,19 @@ public sealed class ClusterStories
             world.RunUntil(() => AllAtHome(world) && world.IsSettled(), TimeSpan.FromSeconds(40)),
             Failure(world)
         );
+    }
+
+    [Fact]
+    public void Trouble_HasEndedTheFormerRun_IsRemembered()
+    {
+        var world = Settled();
+        var troubled = world.Hosts[new NodeId("n2")];
+        troubled.StartsAfterFailedFlush = true;
+
+        troubled.KillDaemon(world.Now + TimeSpan.FromMilliseconds(100));
+
+        Assert.True(world.RunUntil(() => world.Truth.Nodes[troubled.Id].Standby == StandbyKind.Trouble, Soon));
+        Assert.True(world.RunUntil(() => AllAtHome(world) && world.IsSettled(), Soon), Failure(world));
     }
 
     [Fact]

@@ -134,7 +134,7 @@ internal sealed class CommittedEntries(string directory)
         Stop(
             new LogDamagedException(
                 $"{directory}: the log can no longer be written ({cause.Message}); check the disk for free space and "
-                    + "errors, then start the daemon again",
+                    + "errors",
                 cause
             )
         );

@@ -34,7 +34,8 @@ internal sealed class EngineLoggerFactory(ILogger target) : ILoggerFactory, ILog
             is IOException { InnerException: SocketException }
                 or ObjectDisposedException
                 or OperationCanceledException;
-        var level = hasEnded ? LogLevel.Debug : TurnDown(logLevel);
+        // After a failed flush, each request fails for the reason that the store has logged.
+        var level = hasEnded || exception is LogDamagedException ? LogLevel.Debug : TurnDown(logLevel);
         if (target.IsEnabled(level))
             target.Log(level, eventId, state, exception, formatter);
     }

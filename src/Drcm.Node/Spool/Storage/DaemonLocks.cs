@@ -38,7 +38,7 @@ internal static class DaemonLocks
         StartupException.Unless(
             () => FileLock.TryTake(path),
             $"cannot lock the {what}",
-            "make room on its disk, or give it to the account that runs drcmd"
+            "repair its disk, make room there, or give it to the account that runs drcmd"
         ) ?? throw new StartupException(isTaken, remedy);
 
     private static string PathIn(string spoolDir) => Path.Combine(spoolDir, "lock");
