@@ -9,6 +9,9 @@ namespace Drcm.StateMachine.Commands;
 /// <summary>What the leader knows beyond the log, by its own clock.</summary>
 public sealed record LeaderView
 {
+    /// <summary>Long enough for every delayed failback and first start. A forecast can still add to it.</summary>
+    internal static TimeSpan Long => TimeSpan.FromDays(1);
+
     /// <summary>No reports, as for a new leader.</summary>
     public static LeaderView Blind { get; } = new();
 

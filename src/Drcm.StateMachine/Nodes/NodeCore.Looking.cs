@@ -90,7 +90,7 @@ public partial class NodeCore
             {
                 Reports = _lease.HeardReports(now),
                 Self = _options.Self,
-                LeadingFor = TimeSpan.MaxValue,
+                LeadingFor = LeaderView.Long,
                 HasWatched = _pair.HasWatched,
             };
 

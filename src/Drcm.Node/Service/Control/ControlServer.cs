@@ -125,6 +125,12 @@ internal sealed partial class ControlServer(ControlOptions options, ControlRoute
         {
             LogBroken(e.Message);
         }
+#pragma warning disable CA1031 // Nobody awaits this task, and one request must not end the daemon.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            LogFailed(e);
+        }
         finally
         {
             _places.Release();
@@ -141,4 +147,7 @@ internal sealed partial class ControlServer(ControlOptions options, ControlRoute
             + "set cluster_group to an existing group"
     )]
     private partial void LogNoGroup(string group, string path);
+
+    [LoggerMessage(2193, LogLevel.Error, "a request has failed unexpectedly")]
+    private partial void LogFailed(Exception exception);
 }

@@ -26,7 +26,8 @@ internal static class WhySlot
                     slot,
                     facts.View is { } view
                         ? CurrentReports.OfSlots(state, view.Reports).GetValueOrDefault(slot.Id)
-                        : null
+                        : null,
+                    facts.HasQuorum
                 ),
             ],
             topology is null ? [] : [.. new SlotVerdicts(state, facts, board, topology, slot).All()],
@@ -58,7 +59,7 @@ internal static class WhySlot
 
     /// <param name="reported">What the owner reports about a slot that does not run as it should; null:
     /// nothing.</param>
-    private static IEnumerable<string> Now(ClusterState state, SlotState slot, SlotReport? reported)
+    private static IEnumerable<string> Now(ClusterState state, SlotState slot, SlotReport? reported, bool hasQuorum)
     {
         yield return slot.Phase switch
         {
@@ -85,6 +86,7 @@ internal static class WhySlot
             SlotPhase.Started when reported is not null => $"{slot.Id} is being started again on {slot.Owner}",
             SlotPhase.Started when WhyCause.HasBadCheck(state, slot) =>
                 $"{slot.Id} runs on {slot.Owner}, but a check of it is bad there",
+            SlotPhase.Started when !hasQuorum => $"{slot.Id} ran on {slot.Owner} when this node last had a quorum",
             SlotPhase.Started => $"{slot.Id} runs on {slot.Owner}",
             SlotPhase.Revoked => $"{slot.Id} is being stopped on {slot.Owner}",
             SlotPhase.Unknown when slot.IsOccupied => $"{slot.Id} is mounted on {slot.Owner}, not by drcm",

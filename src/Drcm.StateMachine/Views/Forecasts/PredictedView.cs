@@ -13,9 +13,6 @@ namespace Drcm.StateMachine.Views.Forecasts;
 /// without a running cluster.</summary>
 public static class PredictedView
 {
-    /// <summary>Long enough for every delayed failback and first start.</summary>
-    private static readonly TimeSpan Long = TimeSpan.FromDays(1);
-
     /// <param name="at">Wall clock of the nodes.</param>
     public static LeaderView Of(ClusterState state, DateTimeOffset at)
     {
@@ -57,7 +54,7 @@ public static class PredictedView
         new()
         {
             Reports = reports.ToImmutableSortedDictionary(r => r.Report.Node, r => r),
-            LeadingFor = Long,
+            LeadingFor = LeaderView.Long,
             UpFor = state.Nodes.Keys.ToImmutableSortedDictionary(n => n, n => UpFor(state.Nodes[n])),
             KnowsSolo = true,
             HasWatched = true,
@@ -81,7 +78,7 @@ public static class PredictedView
     }
 
     /// <summary>If failback waits for a node, the time stamp in the log says for how long.</summary>
-    private static TimeSpan UpFor(NodeState node) => node.DelaysFailback ? TimeSpan.Zero : Long;
+    private static TimeSpan UpFor(NodeState node) => node.DelaysFailback ? TimeSpan.Zero : LeaderView.Long;
 
     private static HeardReport ReportOf(
         ClusterState state,

@@ -112,6 +112,9 @@ internal static class LossTrial
             // A disk whose writes are frozen cannot be unmounted, but it serves nobody.
             if (isDown && slot == DiskCluster.Slot && world.Drbd?.Copies.Any(c => c.Kernel.IsBlocked) == true)
                 continue;
+            // A node that has given up keeps what is not exclusive, and nobody counts on that.
+            if (isDown && status.Nodes.Any(n => n.Status == NodeStatus.Down && checks.Facts.Serves(new(n.Name), id)))
+                continue;
             var isTrue =
                 isDown || !status.Databases.IsEmpty
                     ? checks.Facts.IsServed(id) != isDown

@@ -1,6 +1,7 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Building;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -11,6 +12,8 @@ namespace Drcm.Simulation.Cluster.Statements;
 /// must have been true within the time to detect a fault. It changes nothing in the world.</summary>
 internal sealed class StatusChecks(World world, ulong seed, StatementRules rules)
 {
+    private const int SamplesPerWhy = 4;
+
     /// <summary>The longest time that a datagram of the simulation travels.</summary>
     private static readonly TimeSpan InTransit = TimeSpan.FromMilliseconds(800);
 
@@ -24,6 +27,7 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     private static readonly TimeSpan CopyLookTime = TimeSpan.FromSeconds(4);
 
     private readonly SplitMix64 _random = new(seed ^ 0x9B05688C);
+    private int _samples;
 
     public StatementRules Rules => rules;
 
@@ -44,6 +48,20 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
         // A daemon that has just started or resumed needs the same time to detect a fault.
         if (Facts.AwakeFor(host.Id) > Detection)
             Compare(StatusOf(host));
+        if (host.IsTakingPart && ++_samples % SamplesPerWhy == 0)
+            AskWhy(host);
+    }
+
+    /// <summary><c>drcm why</c> has an answer in every state. It is asked about one slot after the other.</summary>
+    private void AskWhy(WorldHost host)
+    {
+        var state = host.Core!.State;
+        if (state.Slots.IsEmpty)
+            return;
+        var slot = state.Slots.Keys.ElementAt(_samples / SamplesPerWhy % state.Slots.Count);
+        var facts = new WhyFacts(host.Core.Seen(host.Clock), HasQuorum: true, host.Core.IsLeading);
+        if (Why.Of(state, facts, [], $"{slot}", out var whyNot).IsEmpty)
+            world.Fail($"{host.Id} cannot explain {slot}: {whyNot}");
     }
 
     public ClusterStatus StatusOf(WorldHost host)
@@ -151,6 +169,10 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     private void CompareSlot(ClusterStatus status, SlotLine slot)
     {
         var (owner, id) = (new NodeId(slot.Owner!), ResourceOf(slot));
+        // A switchover that sick disks have held up keeps its slot for a moment, and the status names it.
+        var lacksPrimary = id.Kind.IsDatabase() && status.Databases.Any(line => line.Primary is null);
+        if (lacksPrimary && world.Hosts[owner].Disk.WasSlowLately(world.Now))
+            return;
         var monitor =
             id.Kind.IsDatabase() ? CopyLookTime
             : world.Hosts[owner].Machine.HasVanished(id)
