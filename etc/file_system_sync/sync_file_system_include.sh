@@ -238,7 +238,7 @@ replicate_list() {
         exit 1
     done
     find_lists "$name"
-    ask_cluster "$name" --rules "$(revision_of_lists)" || exit 1
+    ask_cluster "$name" --rules "$(revision_of_lists)" ${shared_list:+--shared} || exit 1
     if ! may_push "$name"; then
         # So that it is there to be edited, on both nodes.
         make_list "$name" || exit 1

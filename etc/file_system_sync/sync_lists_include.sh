@@ -7,14 +7,18 @@ list_of() { echo "$DRCMdir/my_cluster_conf/$1_sync_list.sh"; }
 make_list() { make_settings "$(list_of "$1")" sync_list_template 'name the directories in it'; }
 
 # Sets the array sync_lists to the filled-in lists of the script $1: the common one, then that of this host.
+# Sets shared_list if a common one is among them.
 find_lists() {
     local name names=("$1") list
     # DataReel's name for the list of sync_other.sh.
     [ "$1" != other ] || names+=(otherfilesystems)
-    sync_lists=()
+    sync_lists=() shared_list=''
     for name in "${names[@]}"; do
         for list in "$(list_of "$name")" "$(list_of "${HOSTNAME%%.*}_$name")"; do
-            if [ -e "$list" ] && { [ ! -r "$list" ] || ! is_blank "$list"; }; then sync_lists+=("$list"); fi
+            if [ -e "$list" ] && { [ ! -r "$list" ] || ! is_blank "$list"; }; then
+                sync_lists+=("$list")
+                [ "$list" != "$(list_of "$name")" ] || shared_list=yes
+            fi
         done
     done
 }

@@ -355,7 +355,7 @@ public sealed record SlotState
 
     /// <summary>For each row of <c>[CM_REPLICATION]</c> that follows this slot, the index of the newest report that the
     /// home node has a complete copy from the present owner. A copy is outdated if the home node has come up again
-    /// since that report.</summary>
+    /// since that report. From <see cref="FeatureLevel.Sixth"/> on, it also has the lists of the scripts.</summary>
     public ImmutableSortedDictionary<string, LogIndex> HomeCopies { get; init; } = NoCopies;
 
     /// <summary>Nodes on which the slot's service runs without drcm, each with the wall clock time of its

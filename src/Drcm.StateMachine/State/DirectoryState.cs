@@ -50,9 +50,33 @@ public sealed record DirectoryCopy(LogIndex Token, bool HasAll)
     /// <summary>An operator wants the resource on it, although it may be old.</summary>
     public bool IsAccepted { get; init; }
 
+    /// <summary>It fell behind just before the owner became unfit, probably by the same fault. It then lacks little
+    /// more than after a crash, and takes over like a current copy.</summary>
+    public bool SharesFault { get; init; }
+
+    public CopyClaim Claim { get; init; }
+
     public bool IsBehind => Token == LogIndex.None || BehindAt != LogIndex.None;
 
-    /// <summary>A newer copy has a greater stamp.</summary>
-    internal (LogIndex Token, bool HasAll, long Until) Stamp =>
+    /// <summary>A start on it would lose more than a crash of the owner does.</summary>
+    public bool IsOld => IsBehind && !SharesFault;
+
+    private (LogIndex Token, bool HasAll, long Until) Stamp =>
         (Token, HasAll, HasAll || !IsBehind ? long.MaxValue : BehindAt.Value);
+
+    internal bool IsNewerThan(DirectoryCopy other) => Stamp.CompareTo(other.Stamp) > 0;
+}
+
+/// <summary>What pushes do about changes that a copy has and the owner lacks. The numbers are stored.</summary>
+public enum CopyClaim
+{
+    /// <summary>The log knows of none, or only of those since the last push, which are set aside.</summary>
+    None = 0,
+
+    /// <summary>The resource has started on an older copy. No push touches this one until an operator decides.
+    /// </summary>
+    Held = 1,
+
+    /// <summary>An operator has chosen another copy. The next push sets the changes aside.</summary>
+    Overruled = 2,
 }

@@ -125,6 +125,8 @@ internal static class StateFields
             HasMissedLastPush = f.Flag(c?.HasMissedLastPush),
             FailedHandovers = f.Number(c?.FailedHandovers),
             IsAccepted = f.Flag(c?.IsAccepted),
+            SharesFault = f.Flag(c?.SharesFault),
+            Claim = f.Member(c?.Claim),
         };
 
     private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) =>

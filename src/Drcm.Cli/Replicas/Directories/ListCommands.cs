@@ -52,8 +52,12 @@ internal static class ListCommands
         {
             Description = "the directory is from a list that earlier releases did not read",
         };
+        var shared = new Option<bool>("--shared")
+        {
+            Description = "both nodes have the list, so a failback waits for it",
+        };
         var command = new Command(name, description) { list, primary, backup, overwrite, directory, rules };
-        Option[] more = token is null ? [setsAside, user, newList] : [token];
+        Option[] more = token is null ? [setsAside, user, newList, shared] : [token];
         foreach (var option in more)
             command.Options.Add(option);
         return command.Asking(
@@ -69,7 +73,8 @@ internal static class ListCommands
                     Directory: parsed.GetValue(directory) ?? "",
                     User: parsed.GetValue(user) ?? "root",
                     NewList: parsed.GetValue(newList),
-                    Rules: parsed.GetValue(rules) ?? ""
+                    Rules: parsed.GetValue(rules) ?? "",
+                    IsShared: parsed.GetValue(shared)
                 );
                 await foreach (var answer in client.AllAsync(requestOf(request), cancellationToken))
                 {

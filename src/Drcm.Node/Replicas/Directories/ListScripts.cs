@@ -7,8 +7,8 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Runs <c>file_system_sync/sync_LIST.sh</c>, which copies (pushes) a list of directories to the other node.
-/// <c>Replicator</c> calls it before a planned move, so that the changes since the last cron run arrive too. The script
-/// runs as the user whose crontab contains it. Its processes end with the resource that moves (<c>follows</c>), so that
+/// <c>Replicator</c> calls it when the primary node returns, and before a planned move, so that neither waits for cron.
+/// The script runs as the user whose crontab contains it. Its processes end with the resource (<c>follows</c>), so that
 /// a former owner cannot overwrite the new owner's files.</summary>
 internal sealed class ListScripts(
     NodeId self,
@@ -35,7 +35,7 @@ internal sealed class ListScripts(
         {
             Resource = follows,
             Action = ScriptAction.Push,
-            Context = new ScriptContext(self, token, $"last push of {list} before {follows} moves"),
+            Context = new ScriptContext(self, token, $"push of {list} before {follows} moves"),
             Words = [$"'{script.Replace("'", @"'\''", StringComparison.Ordinal)}'"],
             RunAs = new RunAs(account.Name, ""),
             Timeout = limit,

@@ -70,7 +70,8 @@ internal sealed partial class Replicator
             ];
         if (!_lists.ContainsKey(request.Name))
             _changedLists.MissRun(name);
-        _lists[request.Name] = new ListUse(new NodePair(primary, backup), user);
+        if (request.Directory.Length == 0 || !_lists.ContainsKey(request.Name))
+            _lists[request.Name] = new ListUse(new NodePair(primary, backup), user, request.IsShared);
         var owner = ActiveSide.OfPair(state, primary, backup);
         if (owner.Node == _self)
             _history.Writing(name, owner.Token);
@@ -158,7 +159,10 @@ internal sealed partial class Replicator
         if (isDirectory)
             BestEffort.Do(() => _history.Records.Change(place, record => record.Pushed()));
         else
+        {
             _changedLists.EndRun(place.Name);
+            await ReportCaughtUpAsync(state, request.Name, new NodePair(primary, backup), cancellationToken);
+        }
         var localRole = _self == primary ? "primary" : "backup";
         return
         [

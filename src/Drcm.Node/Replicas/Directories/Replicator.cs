@@ -120,6 +120,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 foreach (var row in state.Definition?.Replications ?? [])
                     StartOrEndPushes(state, row, startedPushes, cancellationToken);
                 await CheckListsAsync(state, cancellationToken);
+                await CatchUpListsAsync(state, startedPushes, cancellationToken);
             }
         }
         finally
@@ -219,9 +220,13 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                     var epoch = PushRule.EpochOf(state, row.Name, target);
                     if (!options.IsDryRun)
                         schedule.Begin(target, token, epoch);
-                    var result = row.WhyMisrouted(to, state.Definition) is { } why
-                        ? Misrouted(target, token, why)
-                        : await _pusher!.RunAsync(row, to, token, options, limited.Token);
+                    var claim = PushRule.ClaimOf(state, row.Name, target);
+                    var own = claim == CopyClaim.Overruled ? options with { IsOverwriting = true } : options;
+                    var result =
+                        row.WhyMisrouted(to, state.Definition) is { } why
+                            ? Refused(target, token, $"{why}; correct via with drcm config edit")
+                        : claim == CopyClaim.Held && !options.IsOverwriting ? Refused(target, token, Held(row, target))
+                        : await _pusher!.RunAsync(row, to, token, own, limited.Token);
                     if (result.Outcome == PushOutcome.Ended && timeout.IsCancellationRequested)
                         result = result with { Outcome = PushOutcome.Failed, Detail = OutOfTime(row) };
                     results.Add(result);
@@ -293,11 +298,12 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         );
     }
 
-    private PushResult Misrouted(NodeId to, LogIndex token, string why) =>
-        new(to, token, PushOutcome.Refused, $"{why}; correct via with drcm config edit", _time.GetUtcNow())
-        {
-            EndedAt = MonotonicClock.Now,
-        };
+    private PushResult Refused(NodeId to, LogIndex token, string why) =>
+        new(to, token, PushOutcome.Refused, why, _time.GetUtcNow()) { EndedAt = MonotonicClock.Now };
+
+    private string Held(ReplicationDefinition row, NodeId to) =>
+        $"{to} has changes that {_self} lacks; compare the two copies, then overwrite that one with "
+        + new CopyName(row.Name, IsList: false).Overwriting;
 
     private static string OutOfTime(ReplicationDefinition row) =>
         $"it was not complete after {row.Handover.TotalSeconds:0} s; raise handover in [CM_REPLICATION]";

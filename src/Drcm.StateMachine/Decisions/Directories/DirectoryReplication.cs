@@ -10,7 +10,9 @@ internal sealed class DirectoryReplication : Replication
     protected override ReplicaPrediction Prediction { get; } = new DirectoryPrediction();
 
     public override ReplicaRules? RulesAt(ClusterState state, LeaderView view) =>
-        state.Definition!.Replications.IsEmpty ? null : new OldCopies(state, view);
+        state.Definition!.Replications.IsEmpty && state.Slots.Values.All(slot => slot.HomeCopies.IsEmpty)
+            ? null
+            : new OldCopies(state, view);
 
     public override bool TryRun(Plan plan, Command command)
     {

@@ -2,6 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -11,6 +12,8 @@ namespace Drcm.StateMachine.Decisions.Directories;
 /// runs together with the resource of a row has the same limits, so that no part starts beside the old copy.</summary>
 internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRules
 {
+    private readonly SlotState[] _withHomeCopies = [.. state.Slots.Values.Where(slot => !slot.HomeCopies.IsEmpty)];
+
     public static string Moving(string slot, string node) =>
         $"drcm resource move {ShellWords.Quoted(slot)} {ShellWords.Quoted(node)}";
 
@@ -18,6 +21,9 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
 
     public static string Futile(string row, string node) =>
         $"the last push of {row} to {node} has failed in two moves, so nothing fails back";
+
+    public static string Diverged(string row, string node, string writer) =>
+        $"{node} has changes in {row} that {writer} lacks, and lacks what {writer} has written since";
 
     public override ReplicaObstacle? WhyStale(NodeId node, SlotTopology topology, SlotState slot)
     {
@@ -33,8 +39,14 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             // That cancels the move. The last owner then comes first, if it can run the resource.
             if (copy.HasMissedLastPush && isWanted)
                 return Obstacle($"the last push of {row.Name} to {node} has failed", $"{node} has a complete copy");
-            if (copy.IsBehind && NewerThan(copy, known) is { } newer)
-                return Obstacle($"{node} has an older copy of {row.Name} than {newer}", $"{node} has a complete copy");
+            if (copy.IsOld && NewerThan(copy, known) is { } newer)
+            {
+                var lag =
+                    copy.Claim == CopyClaim.Held
+                        ? Lack(known, node)
+                        : $"{node} has an older copy of {row.Name} than {newer}";
+                return Obstacle(lag, $"{node} has a complete copy");
+            }
             if (WaitLeft(row, known, node) > TimeSpan.Zero)
             {
                 var wait = $"{node} waits up to {Words.Seconds(row.Wait)} after its boot for {known.Writer}";
@@ -52,7 +64,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         var lags = (
             from pair in Of(unit)
             where pair.Known.On(node).IsBehind || !AwaitsLastPush(pair.Row)
-            let newer = pair.Known.Copies.Count(other => IsNewer(other.Value, pair.Known.On(node)))
+            let newer = pair.Known.Copies.Count(other => other.Value.IsNewerThan(pair.Known.On(node)))
             where newer > 0
             select new CopyLag(newer, $"{node} has an older copy of {pair.Row.Name}", Lack(pair.Known, node))
         ).ToList();
@@ -72,12 +84,16 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 Explanation = $"{why}; {command} tries again",
             };
         }
-        if (running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).FirstOrDefault() is not { } row)
+        var rows = running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id]));
+        var lists = _withHomeCopies
+            .Where(slot => slot.Id.Home == home && slot.Owner == owner)
+            .SelectMany(slot => ListCopies.Missing(state, slot));
+        if (rows.Concat(lists).FirstOrDefault() is not { } name)
             return null;
-        return new FailbackVerdict(Cause: null, Awaited: $"{home} has a complete copy of {row}")
+        var look = ListCopies.IsList(name) ? "journalctl -t drcm-sync" : "drcm sync status";
+        return new FailbackVerdict(Cause: null, Awaited: $"{home} has a complete copy of {name}")
         {
-            Explanation =
-                $"{home} can take it home again when it has a complete copy of {row}: drcm sync status on {owner}",
+            Explanation = $"{home} can take it home again when it has a complete copy of {name}: {look} on {owner}",
         };
     }
 
@@ -86,11 +102,11 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         where target is { } node && !pair.Known.IsCompleteOn(node)
         where pair.Known.On(target!.Value).IsBehind || WaitLeft(pair.Row, pair.Known, target.Value) > TimeSpan.Zero
         let lack = Lack(pair.Known, target!.Value)
-        let remedy = $"drcm sync status on {pair.Known.Writer} says why. Repeat the command after a complete push"
-        select new MoveRisks(null, [lack])
-        {
-            Loss = new(RefusalCode.NotYet, $"{lack}. {remedy}, or add --accept-loss to serve the old files"),
-        };
+        let remedy = pair.Known.On(target!.Value).Claim == CopyClaim.Held
+            ? $"Add --accept-loss to serve the files of {target}, and to set the others aside"
+            : $"drcm sync status on {pair.Known.Writer} says why. Repeat the command after a complete push, or add "
+                + "--accept-loss to serve the old files"
+        select new MoveRisks(null, [lack]) { Loss = new(RefusalCode.NotYet, $"{lack}. {remedy}") };
 
     public override IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) =>
         from slot in state.Definition!.Replications.Select(row => DirectoryRecords.SlotOf(state, row)).Distinct()
@@ -118,18 +134,20 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             ? view.HasWatched
             : view.Reports.GetValueOrDefault(known.Writer)?.Report is { } report
                 && report.Applied >= state.Nodes[node].StartedAt
-                && report.Slots.Any(slot => slot.Token == known.Token);
+                && report.Slots.Any(slot => slot.Token == known.Token && slot.Phase == RunPhase.Started)
+                && report.Incarnation == state.Nodes[known.Writer].Incarnation
+                && !known.On(known.Writer).HasBooted;
 
     /// <summary>Other members of the unit may be free already. They must not go back to the owner meanwhile.</summary>
     private bool AwaitsLastPush(ReplicationDefinition row) =>
         DirectoryRecords.SlotOf(state, row)?.Phase == SlotPhase.Revoked;
 
-    private static bool IsNewer(DirectoryCopy copy, DirectoryCopy than) => copy.Stamp.CompareTo(than.Stamp) > 0;
-
     /// <summary>A clause about all that the log knows.</summary>
     private static string Lack(DirectoryState known, NodeId node)
     {
         var copy = known.On(node);
+        if (copy.Claim == CopyClaim.Held)
+            return Diverged(known.Name, node.Value, known.Writer.Value);
         var lack =
             copy.Token == LogIndex.None ? $"{node} has no complete copy of {known.Name}"
             : copy.IsBehind ? $"{node} has missed the pushes of {known.Name} since {WishEnd.TimeOf(copy.BehindSince)}"
@@ -141,7 +159,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
     /// </summary>
     private NodeId? NewerThan(DirectoryCopy copy, DirectoryState known) =>
         known
-            .Copies.Where(other => IsNewer(other.Value, copy) && !other.Value.IsBehind)
+            .Copies.Where(other => other.Value.IsNewerThan(copy) && !other.Value.IsBehind)
             .Where(other =>
                 state.Nodes.GetValueOrDefault(other.Key)
                     is { Status: NodeStatus.Up, Standby: StandbyKind.None or StandbyKind.Trouble }

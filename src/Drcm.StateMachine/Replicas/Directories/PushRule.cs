@@ -33,6 +33,13 @@ public static class PushRule
         return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
     }
 
+    /// <summary>What a push to the node has to do about the changes that only that node has.</summary>
+    public static CopyClaim ClaimOf(ClusterState state, string row, NodeId to)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        return state.Directories.GetValueOrDefault(row)?.On(to).Claim ?? CopyClaim.None;
+    }
+
     /// <summary>An index that grows whenever the log needs news about a node's copy. A push is then due at once, and
     /// its result is reported.</summary>
     public static LogIndex EpochOf(ClusterState state, string row, NodeId to)

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
@@ -7,6 +8,10 @@ namespace Drcm.StateMachine.State.Rules;
 /// deaths, boots and the results of pushes.</summary>
 internal static class DirectoryRecords
 {
+    /// <summary>A push may notice a fault so long before a check does. The log's wall clock is good enough here: a step
+    /// only decides whether an operator is asked.</summary>
+    private static readonly TimeSpan SameFaultWithin = TimeSpan.FromMinutes(2);
+
     /// <param name="before">The state without the event.</param>
     /// <param name="state">The state with it.</param>
     public static ClusterState After(ClusterState before, ClusterState state, EventContext context, ClusterEvent e)
@@ -62,6 +67,10 @@ internal static class DirectoryRecords
                 ),
                 SlotRevoked stop when stop.Slot == slot.Id && row.Handover == TimeSpan.Zero => WithoutLastPush(known),
                 NodeStarted start => Started(known, start),
+                NodeUnfit bad when HostFault.Of(bad.What) is null => Hindered(known, bad.Node, isHindered: true),
+                NodeFit good when HostFault.Of(good.What) is null => Hindered(known, good.Node, isHindered: false),
+                LinkLost lost => Hindered(known, lost.Node, isHindered: true),
+                LinkRestored restored => Hindered(known, restored.Node, isHindered: false),
                 MoveRequested move when IsOfUnit(move.Slot) => Wanted(known, move.Target),
                 ClusterConfigured => known with
                 {
@@ -88,14 +97,22 @@ internal static class DirectoryRecords
 
         private DirectoryState Written(DirectoryState known, NodeId owner) =>
             known
-                .Copies.Aggregate(known, (all, c) =>
-                    all.With(c.Key, c.Value with { HasBooted = false, IsAccepted = false, HasMissedLastPush = false })
-                )
+                .Copies.Aggregate(known, (all, c) => all.With(c.Key, Passed(c.Value, known.On(owner))))
                 .With(owner, new(slot.Token, HasAll: true)) with
             {
                 Writer = owner,
                 Token = slot.Token,
             };
+
+        /// <summary>A copy after the resource has started on another one.</summary>
+        private DirectoryCopy Passed(DirectoryCopy copy, DirectoryCopy started)
+        {
+            copy = copy with { HasBooted = false, IsAccepted = false, HasMissedLastPush = false, SharesFault = false };
+            if (!started.IsOld || !copy.IsNewerThan(started) || copy.Claim == CopyClaim.Held)
+                return copy;
+            var isChosen = started is { Claim: CopyClaim.Held, IsAccepted: true };
+            return Behind(copy) with { Claim = isChosen ? CopyClaim.Overruled : CopyClaim.Held };
+        }
 
         private DirectoryState Pushed(DirectoryState known, SyncFinished push)
         {
@@ -108,7 +125,9 @@ internal static class DirectoryRecords
         private DirectoryCopy Failed(DirectoryCopy copy, PushSource source) =>
             source switch
             {
-                PushSource.Empty => new(slot.Token, HasAll: false) { IsAccepted = copy.IsAccepted },
+                PushSource.Empty => copy.Claim != CopyClaim.None
+                    ? copy
+                    : new(slot.Token, HasAll: false) { IsAccepted = copy.IsAccepted },
                 PushSource.Unusable => copy,
                 PushSource.Usable when slot.Phase == SlotPhase.Revoked && !copy.IsBehind => copy with
                 {
@@ -133,6 +152,12 @@ internal static class DirectoryRecords
             var copy = node.IsReplaced && former.Identity != node.Identity ? DirectoryCopy.None : known.On(e.Node);
             return known.With(e.Node, copy with { HasBooted = copy.HasBooted || former.BootId != node.BootId });
         }
+
+        private DirectoryState Hindered(DirectoryState known, NodeId node, bool isHindered) =>
+            known
+                .Copies.Where(c => node == known.Writer && c.Value.IsBehind && c.Value.Token == known.Token)
+                .Where(c => !isHindered || context.At - c.Value.BehindSince <= SameFaultWithin)
+                .Aggregate(known, (all, c) => all.With(c.Key, c.Value with { SharesFault = isHindered }));
 
         /// <summary>The command is refused unless the operator has accepted an old copy.</summary>
         private DirectoryState Wanted(DirectoryState known, NodeId target)

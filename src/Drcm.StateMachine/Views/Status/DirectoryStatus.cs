@@ -37,7 +37,8 @@ internal sealed class DirectoryStatus : ReplicaStatus
                     copy.IsFailbackFutile && node.Id == slot.Id.Home,
                     slot.Phase == SlotPhase.Free
                         && !known.IsCompleteOn(node.Id)
-                        && new OldCopies(state, view).WaitLeft(row, known, node.Id) > TimeSpan.Zero
+                        && new OldCopies(state, view).WaitLeft(row, known, node.Id) > TimeSpan.Zero,
+                    copy.Claim == CopyClaim.Held
                 ),
             ],
         };

@@ -17,6 +17,7 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="NewList">sync_begin with a directory: scripts before feature level 5 did not read its list.</param>
 /// <param name="Rules">With a directory: a word that changes when a push would replace other files.
 /// sync_begin without a directory: a word that changes with each edit of the list.</param>
+/// <param name="IsShared">sync_begin: the list has directories that either node pushes while it is active.</param>
 public sealed record SyncRequest(
     string Name = "",
     bool DryRun = false,
@@ -28,7 +29,8 @@ public sealed record SyncRequest(
     string Directory = "",
     string User = "",
     bool NewList = false,
-    string Rules = ""
+    string Rules = "",
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsShared = false
 );
 
 /// <summary>Result of one push, as the owner reports it to the leader.</summary>
@@ -79,6 +81,7 @@ public sealed record SyncLine(
 /// <param name="BehindSince">Since when it misses them; null: it does not, or was never complete.</param>
 /// <param name="HoldsFailback">True if nothing fails back to this node, because last pushes keep failing.</param>
 /// <param name="AwaitsWriter">True if the node has booted, and waits for the one that has run the slot last.</param>
+/// <param name="IsHeld">True if it has changes that the writer lacks, so that no push touches it.</param>
 public sealed record DirectoryCopyLine(
     string Name,
     string Slot,
@@ -87,7 +90,8 @@ public sealed record DirectoryCopyLine(
     bool IsBehind,
     DateTimeOffset? BehindSince,
     bool HoldsFailback,
-    bool AwaitsWriter
+    bool AwaitsWriter,
+    bool IsHeld
 );
 
 /// <summary>The answer to a script that asks whether it may push.</summary>

@@ -3,8 +3,10 @@ using Drcm.Simulation.Cluster.Directories;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
+using Drcm.StateMachine.Decisions.Directories;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -53,6 +55,27 @@ public sealed class OldCopyStories
             "But n1 has missed the pushes of www since .*, and n2 has the newest files$",
             Slot(world).Reason
         );
+    }
+
+    [Fact]
+    public void Return_OfTheNewerCopy_IsHeldUntilAnOperatorMovesThere()
+    {
+        var world = AfterBothWereOff(lastOwnerMs: 60000);
+        var (older, newer) = (world.Directory!.Of(N1), world.Directory.Of(N2));
+        world.Directory.HasOperator = false;
+        world.Log.Ask(new RequestMove(DirectoryCluster.Slot, N1) { AcceptsLoss = true });
+        Assert.True(world.RunUntil(() => world.Truth.Nodes[N2].Status == NodeStatus.Up, TimeSpan.FromSeconds(70)));
+        var files = newer.Files.ToArray();
+
+        world.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(files, newer.Files);
+        Assert.StartsWith("n2 has changes in www that n1 lacks", Finding(world, "copy-held").Sentence);
+        world.Log.Ask(new RequestMove(DirectoryCluster.Slot, N2) { AcceptsLoss = true });
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.False(world.Truth.Directories["www"].On(N1).IsBehind, world.Story);
+        Assert.NotEmpty(older.Aside);
     }
 
     [Fact]
@@ -142,6 +165,22 @@ public sealed class OldCopyStories
     }
 
     [Theory]
+    [InlineData(10, true)]
+    [InlineData(130, false)]
+    public void Failover_PushesHadFailedBeforeTheOwnersLink_WaitsOnlyIfThatWasLongAgo(int seconds, bool moves)
+    {
+        var world = After(3, "+3000 wait n1 - 1");
+        world.Directory!.Of(N2).RefusesPushes = true;
+        world.RunFor(TimeSpan.FromSeconds(seconds));
+
+        world.Hosts[N1].Unplug(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(moves, world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(10)));
+        if (!moves)
+            Assert.Contains("drcm resource move ip:web@n1 n2 --accept-loss", Behind(world).Remedy);
+    }
+
+    [Theory]
     [InlineData(PushSource.Usable, true)]
     [InlineData(PushSource.Empty, false)]
     [InlineData(PushSource.Unusable, false)]
@@ -156,6 +195,45 @@ public sealed class OldCopyStories
         var next = Transition.Apply(state, new(state.Version.Value + 1), new(default, "node:n1", [new(failed, "")]));
 
         Assert.Equal(isBehind, next.State.Directories["www"].On(N2).IsBehind);
+    }
+
+    [Fact]
+    public void Failback_HomeHasMissedAList_WaitsForItsScript()
+    {
+        var world = After(3, "+3000 power-off n1 - 8000\n+6000 wait n1 - 1");
+        var missed = new ReportPush(ListCopies.NameOf("www"), Slot(world).Id, Slot(world).Token, N2, N1, false, "");
+
+        world.Log.Ask(missed);
+
+        Assert.False(world.RunUntil(() => Slot(world).Phase != SlotPhase.Started, TimeSpan.FromSeconds(20)));
+        Assert.Equal(NodeStatus.Up, world.Truth.Nodes[N1].Status);
+        world.Log.Ask(missed with { IsComplete = true });
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N1), TimeSpan.FromSeconds(5)), world.Story);
+    }
+
+    [Fact]
+    public void Start_LastOwnerReportsItsSlotAfterItsBoot_StillWaitsForIt()
+    {
+        var world = AfterBothWereOff(lastOwnerMs: 600000);
+        var (state, view) = (world.Truth, world.Hosts[N1].Core!.Seen(world.Hosts[N1].Clock));
+        var heard = view.Reports.Values.First();
+        var report = heard.Report with
+        {
+            Node = N2,
+            Incarnation = new(state.Nodes[N2].Incarnation.Value + 1),
+            Applied = state.Version,
+            Slots = [new(DirectoryCluster.Slot, state.Directories["www"].Token, RunPhase.Stopping, 0, "")],
+        };
+
+        var rules = new OldCopies(
+            state,
+            view with
+            {
+                Reports = view.Reports.SetItem(N2, heard with { Report = report }),
+            }
+        );
+
+        Assert.True(rules.WaitLeft(state.Definition!.Replications[0], state.Directories["www"], N1) > TimeSpan.Zero);
     }
 
     [Fact]

@@ -213,6 +213,8 @@ internal static class StateSamples
                     HasMissedLastPush = true,
                     FailedHandovers = 2,
                     IsAccepted = true,
+                    SharesFault = true,
+                    Claim = CopyClaim.Held,
                 }
             ),
         };

@@ -37,6 +37,9 @@ internal sealed class WorldDirectory
     /// <summary>The program still writes during the last push, as a service does that outlives its address.</summary>
     public bool WritesWhileStopping { get; set; }
 
+    /// <summary>Somebody repeats refused pushes with <c>--overwrite</c>.</summary>
+    public bool HasOperator { get; set; } = true;
+
     public int Writes { get; private set; }
 
     /// <summary>Complete pushes.</summary>

@@ -107,8 +107,10 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
         own.Record = (own.Record ?? new()).Pushing(token, own.Facts, directory.NewRun());
         if (!Accepts(to, token))
             return false;
-        var isRefused = CopyRule.WhyNot(Host.Id, own.Lineage, to.Host.Id, to.Lineage) is not null;
-        if (isRefused && world.Percent() >= OverwriteShare)
+        var claim = PushRule.ClaimOf(Host.Projection!, Row.Name, to.Host.Id);
+        var isRefused =
+            claim == CopyClaim.Held || CopyRule.WhyNot(Host.Id, own.Lineage, to.Host.Id, to.Lineage) is not null;
+        if (isRefused && claim != CopyClaim.Overruled && (!directory.HasOperator || world.Percent() >= OverwriteShare))
             return false;
         var offered = Rules.CountsPushes
             ? own.Record.AtLeast

@@ -10,7 +10,22 @@ internal static class DirectoryFindings
         from copy in status.DirectoryCopies
         where copy.IsBehind || copy.AwaitsWriter || copy.HoldsFailback
         where status.Nodes.Any(node => node.Name == copy.Node && node.IsUp)
-        select copy.IsBehind || copy.AwaitsWriter ? Old(status, copy) : Futile(copy);
+        select copy.IsHeld ? Held(status, copy)
+        : copy.IsBehind || copy.AwaitsWriter ? Old(status, copy)
+        : Futile(copy);
+
+    private static Finding Held(ClusterStatus status, DirectoryCopyLine copy) =>
+        new(
+            HealthLevel.Degraded,
+            "copy-held",
+            [copy.Node, copy.Slot],
+            $"{OldCopies.Diverged(copy.Name, copy.Node, copy.Writer)}, so it gets no pushes",
+            $"{OldCopies.Accepting(UnitOf(status, copy), copy.Node)} serves its files, and drcm sync run {copy.Name} "
+                + $"--overwrite on {copy.Writer} replaces them. The other files are set aside"
+        );
+
+    private static string UnitOf(ClusterStatus status, DirectoryCopyLine copy) =>
+        status.Slots.FirstOrDefault(slot => slot.Slot == copy.Slot)?.Group ?? copy.Slot;
 
     private static Finding Old(ClusterStatus status, DirectoryCopyLine copy)
     {
@@ -21,15 +36,22 @@ internal static class DirectoryFindings
                 $"{copy.Node} has missed the pushes of {copy.Name} since {TimeText.Short(since, status.At)}",
             _ => $"{copy.Node} has no complete copy of {copy.Name}",
         };
-        var group = status.Slots.FirstOrDefault(slot => slot.Slot == copy.Slot)?.Group;
-        var (so, remedy) = FindingWords.Lines(status, [group ?? copy.Slot]).All(slot => slot.IsRunning)
+        var unit = UnitOf(status, copy);
+        var serves = FindingWords
+            .Lines(status, [unit])
+            .All(slot =>
+                slot.IsRunning
+                && !status.Unfit.Any(line => line.Slots.Contains(slot.Slot))
+                && !status.Links.Any(line => line.Slots.Contains(slot.Slot))
+            );
+        var (so, remedy) = serves
             ? (
                 "so it would lack files after a failover",
                 $"drcm sync run {copy.Name} on {copy.Writer} pushes now, or says why it cannot"
             )
             : (
                 $"and {copy.Writer} has the newest files",
-                $"{OldCopies.Accepting(group ?? copy.Slot, copy.Node)} serves the old ones"
+                $"{OldCopies.Accepting(unit, copy.Node)} serves the old ones"
             );
         return new(HealthLevel.Degraded, "copy-behind", [copy.Node, copy.Slot], $"{what}, {so}", remedy);
     }

@@ -115,6 +115,7 @@ public sealed class ReplicationStories
             $"echo 4 >{Directory}/fourth; rm {Directory}/second; echo 2 >{Listed}/second; {Script}",
             Test
         );
+        await UntilEventAsync(cluster, 1, "sync.failed", "could not push list testfs to node1");
         await one.PowerOnAsync(Test);
         await SyncHost.ShellAsync(
             one,
@@ -141,7 +142,8 @@ public sealed class ReplicationStories
                 )
             )
             .Index;
-        Assert.True(complete < events.Last(e => e.Event == "slot.revoked").Index);
+        var listed = events.Last(e => e.Reason.Contains("a complete copy of list testfs", StringComparison.Ordinal));
+        Assert.True(Math.Max(complete, listed.Index) < events.Last(e => e.Event == "slot.revoked").Index);
         Assert.Contains(events, e =>
             e.Reason.Contains(
                 "node1 has a complete copy of sites from node2: last push before the handover: ",

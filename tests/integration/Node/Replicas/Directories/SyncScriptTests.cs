@@ -104,7 +104,7 @@ public sealed class SyncScriptTests
         var revision = await SyncHost.ShellAsync(one, $"stat -c %.9Z {Conf}/my_* {Conf}/www_* | cksum", Test);
         Assert.EndsWith(
             $"""
-            sync begin www node1 10.88.0.12 --sets-aside --rules {revision.Split(' ')[0]} --overwrite
+            sync begin www node1 10.88.0.12 --sets-aside --rules {revision.Split(' ')[0]} --shared --overwrite
             sync begin www node1 10.88.0.12 --sets-aside --directory {Files} --rules 3515105045 --user root --overwrite
             sync end www node1 10.88.0.12 --token 7 --directory {Files} --rules 3515105045 --overwrite
             sync end www node1 10.88.0.12 --token 7 --overwrite
