@@ -14,13 +14,10 @@ internal sealed partial class Daemon
     /// <summary>Why this run has found its log unusable; null: it has not.</summary>
     private volatile string? _foundDamage;
 
-    /// <summary>Why a flush of this run has failed; null: none has.</summary>
-    private volatile string? _failedFlush;
-
     /// <exception cref="LogDamagedException">The log cannot be used, and the daemon has to end.</exception>
     private async Task StartLogAsync(CancellationToken cancellationToken)
     {
-        var damage = RestartNote.LogDamage.Take();
+        var damage = LogDamageNote.Take();
         try
         {
             if (damage is null)
@@ -39,18 +36,28 @@ internal sealed partial class Daemon
     /// <summary>After a failed flush, only a new run may use the log. That could not start on a disk that gives errors,
     /// so this one stays until the disk works: it releases its resources, says why, and gives up in a pair
     /// (T7).</summary>
-    private async Task RestartWhenDiskWorksAsync(LogDamagedException failure)
+    private async Task RestartWhenDiskWorksAsync()
     {
         var failedAt = MonotonicClock.Now;
-        while (
-            !_stopping.IsCancellationRequested
-            && parts.Loop.DiskResult is { } disk
-            && !(disk is { Fault: null, Test.EndedAt: not null } && disk.Test.BeganAt > failedAt)
-        )
-            await Task.Delay(DiskPollInterval, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _failedFlush = failure.Message;
-        if (!_stopping.IsCancellationRequested)
+        try
+        {
+            while (parts.Loop.DiskResult is { } disk)
+            {
+                if (disk.Fault is not null)
+                    failedAt = MonotonicClock.Now;
+                else if (disk.Test.EndedAt is not null && disk.Test.BeganAt > failedAt && await MayReturnAsync())
+                    break;
+                await Task.Delay(DiskPollInterval, _stopping.Token);
+            }
             _mustRestart.TrySetResult();
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            // The daemon ends anyway.
+        }
+
+        Task<bool> MayReturnAsync() =>
+            parts.Loop.AskAsync((core, now) => core.MayReturn(now, failedAt)).WaitAsync(_stopping.Token);
     }
 
     /// <summary>Restarts the daemon without its log, because the projection was made from that log.</summary>

@@ -193,9 +193,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             return;
         parts.Guard.Acknowledge();
         if (_foundDamage is { } damage)
-            RestartNote.LogDamage.Leave(damage);
-        else if (_failedFlush is { } failure)
-            RestartNote.FailedFlush.Leave(failure);
+            LogDamageNote.Leave(damage);
         LogNotAnew(SameProcess.BeginAnew());
         lifetime.StopApplication();
     }
@@ -335,7 +333,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         catch (LogDamagedException e) when (parts.Log.Trouble is not null)
         {
             LogAwaitsDisk(part, e.Message);
-            await RestartWhenDiskWorksAsync(e);
+            await RestartWhenDiskWorksAsync();
             return;
         }
         catch (Exception e) when (e is LogDamagedException or StartupException)

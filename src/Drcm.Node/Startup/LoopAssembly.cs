@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Drcm.Node.Host.Clock;
-using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
 using Drcm.Node.Peers.Datagrams;
@@ -111,7 +110,6 @@ internal sealed class LoopAssembly
             Release = ProductVersion.Short,
             FormerStoodStillFor = _node.Protection.Guard.FormerStoodStillFor,
             MayGoSolo = true,
-            HasHadTrouble = RestartNote.FailedFlush.Take() is not null,
         };
 
     private NodeLoopParts Parts(NodeIdentity identity, LocalSettings local, ILoggerFactory loggers)

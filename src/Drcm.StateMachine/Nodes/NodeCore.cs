@@ -76,7 +76,7 @@ public partial class NodeCore
         _recovery = new RecoveryRules(options, lease, pair, _generations, now, () => IsLeading);
         _fencing = new FenceRuns(lease.View, effects, pair, now);
         _file = new OwnConfiguration(options, effects);
-        _trouble = new OwnTrouble(options, now, effects);
+        _trouble = new OwnTrouble(options, effects);
         _originals = new OriginalHosts(lease.View, effects);
         _host = new OwnHost(options, now, effects, reconciler);
         _leader = new Leader(options, effects, lease, pair, _file, _fencing, DecideInOwnHistory);

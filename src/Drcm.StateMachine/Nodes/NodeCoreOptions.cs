@@ -44,8 +44,4 @@ public sealed record NodeCoreOptions : LeaseCoreOptions
     /// <summary>How long a node must be without trouble before its slots return: a disk with a little free space fills
     /// up again.</summary>
     public TimeSpan TroubleMemory { get; init; } = TimeSpan.FromSeconds(30);
-
-    /// <summary>The former run has just ended because of a write error, so <see cref="TroubleMemory"/> applies.
-    /// </summary>
-    public bool HasHadTrouble { get; init; }
 }

@@ -2,28 +2,25 @@ namespace Drcm.StateMachine.Nodes;
 
 /// <summary>Trouble of this node: it cannot write its disk, so it cannot keep promises, and other nodes have to run its
 /// slots.</summary>
-internal sealed class OwnTrouble(NodeCoreOptions options, TimeSpan startedAt, INodeEffects effects)
+internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
 {
     /// <summary>How long a problem must last before it causes a handover: a write that fails once is only tried
     /// again.</summary>
     private static readonly TimeSpan LastsMin = TimeSpan.FromSeconds(1);
 
     private TimeSpan? _since;
-    private TimeSpan _seenAt = startedAt;
+    private TimeSpan _seenAt;
 
     /// <summary>The trouble as a clause for people; null: none.</summary>
-    public string? What { get; private set; } = options.HasHadTrouble ? Over(options) : null;
+    public string? What { get; private set; }
 
     /// <summary>The disk works again, and the node only waits to see whether that lasts.</summary>
-    public bool IsOver { get; private set; } = options.HasHadTrouble;
+    public bool IsOver { get; private set; }
+
+    private string Memory => $"{options.TroubleMemory.TotalSeconds:0} s";
 
     /// <returns>True: <see cref="What"/> has changed.</returns>
     public bool Follow(TimeSpan now, string? what) => what is null ? Works(now) : Fails(now, what);
-
-    private static string Memory(NodeCoreOptions options) => $"{options.TroubleMemory.TotalSeconds:0} s";
-
-    private static string Over(NodeCoreOptions options) =>
-        $"its disk works again after a write error in the last {Memory(options)}";
 
     private bool Fails(TimeSpan now, string what)
     {
@@ -37,7 +34,7 @@ internal sealed class OwnTrouble(NodeCoreOptions options, TimeSpan startedAt, IN
         {
             effects.Note(
                 $"trouble of this node: {What}; it asks other nodes to run its resources until that has "
-                    + $"been over for {Memory(options)}"
+                    + $"been over for {Memory}"
             );
         }
         return true;
@@ -50,7 +47,7 @@ internal sealed class OwnTrouble(NodeCoreOptions options, TimeSpan startedAt, IN
         if (What is null || (IsOver && isRemembered))
             return false;
         IsOver = isRemembered;
-        What = isRemembered ? Over(options) : null;
+        What = isRemembered ? $"its disk works again after a write error in the last {Memory}" : null;
         if (!isRemembered)
             effects.Note("the trouble of this node has ended");
         return true;

@@ -3,7 +3,6 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Explanations;
@@ -353,16 +352,16 @@ public sealed class ClusterStories
     }
 
     [Fact]
-    public void Trouble_HasEndedTheFormerRun_IsRemembered()
+    public void Return_AfterAFailedFlush_WaitsUnlessItsVoteIsNeeded()
     {
         var world = Settled();
-        var troubled = world.Hosts[new NodeId("n2")];
-        troubled.StartsAfterFailedFlush = true;
+        var host = world.Hosts[new NodeId("n2")];
+        Assert.False(host.Core!.MayReturn(host.Clock, failedAt: host.Clock));
+        Assert.True(host.Core.MayReturn(host.Clock, failedAt: host.Clock - World.TroubleMemory));
 
-        troubled.KillDaemon(world.Now + TimeSpan.FromMilliseconds(100));
+        world.Hosts[new NodeId("n3")].PowerOff(TimeSpan.FromHours(1));
 
-        Assert.True(world.RunUntil(() => world.Truth.Nodes[troubled.Id].Standby == StandbyKind.Trouble, Soon));
-        Assert.True(world.RunUntil(() => AllAtHome(world) && world.IsSettled(), Soon), Failure(world));
+        Assert.True(world.RunUntil(() => host.Core.MayReturn(host.Clock, failedAt: host.Clock), Soon));
     }
 
     [Fact]

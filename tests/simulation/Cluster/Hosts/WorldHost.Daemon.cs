@@ -37,8 +37,6 @@ internal sealed partial class WorldHost
     /// <summary>Error of the run directory, as the daemon reports it; empty: there is none.</summary>
     public string Trouble { get; set; } = "";
 
-    public bool StartsAfterFailedFlush { get; set; }
-
     /// <summary>Until this time, the run directory is full. The spool is on another file system.</summary>
     public TimeSpan TroubledUntil { get; set; }
 
@@ -95,7 +93,6 @@ internal sealed partial class WorldHost
             InheritedLeaseEnd = _leaseEnd,
             InheritedDeadline = _world.Rules.InheritsDeadline ? Order.Deadline : TimeSpan.MaxValue,
             TroubleMemory = World.TroubleMemory,
-            HasHadTrouble = StartsAfterFailedFlush,
             Links = Links,
             Unfit = Unfit,
             IsGuarded = _isGuarded = !_guard.IsGone && !HasNoGuard,
