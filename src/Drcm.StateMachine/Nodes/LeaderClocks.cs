@@ -12,7 +12,7 @@ internal sealed class LeaderClocks
     /// Resources and slots).</summary>
     private static readonly TimeSpan FailureExpiry = TimeSpan.FromMinutes(10);
 
-    private readonly SortedDictionary<NodeId, TimeSpan> _up = [];
+    private readonly SortedDictionary<(NodeId Node, string Boot), TimeSpan> _up = [];
     private readonly SortedDictionary<(NodeId Node, string What), TimeSpan> _good = [];
     private ImmutableArray<(NodeId Node, string What)> _bad = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _fencingNeeded = [];
@@ -22,7 +22,7 @@ internal sealed class LeaderClocks
 
     public void Follow(TimeSpan now, ClusterState state)
     {
-        Keep(_up, now, state.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id));
+        Keep(_up, now, state.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => (n.Id, n.BootId)));
         FollowMended(now, state);
         Keep(_fencingNeeded, now, state.Nodes.Values.Where(n => FenceNodes.NeedsFencing(state, n)).Select(n => n.Id));
         var troubled = state
@@ -47,7 +47,7 @@ internal sealed class LeaderClocks
     public bool NeedsFencing(NodeId node) => _fencingNeeded.ContainsKey(node);
 
     public ImmutableSortedDictionary<NodeId, TimeSpan> UpFor(TimeSpan now) =>
-        _up.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
+        _up.ToImmutableSortedDictionary(p => p.Key.Node, p => now - p.Value);
 
     public ImmutableSortedDictionary<(NodeId Node, string What), TimeSpan> GoodFor(TimeSpan now) =>
         _good.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);

@@ -17,7 +17,7 @@ public sealed class FailbackWaitTests
 
     private readonly StoryRun _run = new();
 
-    public FailbackWaitTests() => Play("install 3 n1 n2 n3", "config three", "boot n1 n2 n3", "leader n2", "run");
+    public FailbackWaitTests() => Play("install 5 n1 n2 n3", "config three", "boot n1 n2 n3", "leader n2", "run");
 
     private string? Owner => _run.Cluster.State.Slots[_run.Slot("ip:web1@n1")].Owner?.Value;
 
@@ -61,6 +61,18 @@ public sealed class FailbackWaitTests
 
         Play("later 1700", "die n1", "expire n1 by n2 n3", "run", "later 9000", "run", "boot n1", "run");
         Play([.. Death, "later 1700", "run"]);
+        Assert.Equal("n2", Owner);
+
+        Play("later 200", "run");
+        Assert.Equal("n1", Owner);
+    }
+
+    [Fact]
+    public void Observe_RebootsBeforeItIsDeclaredDown_QuietTimeBeginsAgain()
+    {
+        Die(3);
+
+        Play("later 1700", "boot n1", "run", "later 1700", "run");
         Assert.Equal("n2", Owner);
 
         Play("later 200", "run");

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>A leader forgets failures if it has seen no new one for ten minutes.</summary>
+/// <summary>When the times that a leader measures begin again.</summary>
 public sealed class LeaderClocksTests
 {
     private static readonly NodeId Node = new("a");
@@ -30,6 +30,25 @@ public sealed class LeaderClocksTests
         Assert.Empty(clocks.ExpiredFailures(Expiry));
         Assert.Equal([(Slot, Node)], clocks.ExpiredFailures(Expiry * 1.5));
     }
+
+    [Fact]
+    public void UpFor_RebootBeforeTheNodeIsDeclaredDown_CountsAnew()
+    {
+        var clocks = new LeaderClocks();
+        clocks.Follow(TimeSpan.Zero, Booted("first"));
+        clocks.Follow(Expiry, Booted("second"));
+        Assert.Equal(Expiry, clocks.UpFor(Expiry * 2)[Node]);
+    }
+
+    private static ClusterState Booted(string boot) =>
+        ClusterState.Empty.With(
+            new NodeState
+            {
+                Id = Node,
+                Status = NodeStatus.Up,
+                BootId = boot,
+            }
+        );
 
     private static ClusterState Failed(int times) =>
         ClusterState.Empty with

@@ -13,6 +13,9 @@ internal static class EndFailbackWaits
         {
             if (node is not { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None })
                 continue;
+            // A boot that this decision records has no time stamp yet.
+            if (node.StartedAt == plan.Index)
+                continue;
             if (!CurrentReports.IsFresh(view, node) || !IsQuiet(plan.State, view, node))
                 continue;
             plan.Emit(new NodeActivated(node.Id), $"{node.Id} {Deaths.Quiet}: failback to it waits no longer");
