@@ -132,8 +132,13 @@ public partial class NodeCore
     public void Trouble(TimeSpan now, string? what, bool isOfSpool = false)
     {
         _pair.GivingUp.SeeSpool(isOfSpool);
-        if (_trouble.Follow(now, what))
+        if (_trouble.Follow(now, what, isNeeded: _trouble.IsOver && State.NotAtRest.Any(IsLeftToThisNode)))
             Take(now, () => { });
+
+        bool IsLeftToThisNode(SlotState slot) =>
+            slot is { Phase: SlotPhase.Free, Stop: null }
+            && Topology.Of(State.Definition!).SlotOf(slot.Id) is { } topology
+            && topology.Candidates.Any(node => State.Definition!.Nodes[node].Id == _options.Self);
     }
 
     /// <summary>The newest test of the spool's disk. Called before every tick.</summary>

@@ -19,8 +19,10 @@ internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
 
     private string Memory => $"{options.TroubleMemory.TotalSeconds:0} s";
 
+    /// <param name="isNeeded">A slot runs nowhere, so the node does not wait to see whether its disk lasts.</param>
     /// <returns>True: <see cref="What"/> has changed.</returns>
-    public bool Follow(TimeSpan now, string? what) => what is null ? Works(now) : Fails(now, what);
+    public bool Follow(TimeSpan now, string? what, bool isNeeded) =>
+        what is null ? Works(now, isNeeded) : Fails(now, what);
 
     private bool Fails(TimeSpan now, string what)
     {
@@ -40,10 +42,10 @@ internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
         return true;
     }
 
-    private bool Works(TimeSpan now)
+    private bool Works(TimeSpan now, bool isNeeded)
     {
         _since = null;
-        var isRemembered = now - _seenAt < options.TroubleMemory;
+        var isRemembered = !isNeeded && now - _seenAt < options.TroubleMemory;
         if (What is null || (IsOver && isRemembered))
             return false;
         IsOver = isRemembered;

@@ -3,6 +3,7 @@ using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Explanations;
@@ -347,6 +348,25 @@ public sealed class ClusterStories
         Assert.False(AllAtHome(world), "it was believed too soon");
         Assert.True(
             world.RunUntil(() => AllAtHome(world) && world.IsSettled(), TimeSpan.FromSeconds(40)),
+            Failure(world)
+        );
+    }
+
+    [Fact]
+    public void Trouble_OfAllBackupsEnds_SlotThatRunsNowhereStartsAtOnce()
+    {
+        var world = Settled();
+        var backups = new[] { world.Hosts[new NodeId("n1")], world.Hosts[new NodeId("n3")] };
+        Array.ForEach(backups, host => host.Trouble = "a write failed");
+        Assert.True(world.RunUntil(() => backups.All(h => world.Truth.Nodes[h.Id].Standby != StandbyKind.None), Soon));
+        world.Hosts[new NodeId("n2")].PowerOff(TimeSpan.FromHours(1));
+        var lost = new SlotId(new ResourceId(ResourceKind.Application, "app2"), new NodeId("n2"));
+        Assert.True(world.RunUntil(() => world.Truth.Slots[lost].Phase == SlotPhase.Free, Soon), Failure(world));
+
+        Array.ForEach(backups, host => host.Trouble = "");
+
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[lost].Phase != SlotPhase.Free, World.TroubleMemory / 2),
             Failure(world)
         );
     }
