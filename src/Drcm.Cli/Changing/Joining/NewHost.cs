@@ -43,6 +43,7 @@ internal sealed partial class NewHost(Terminal terminal, string config, bool isS
         "incarnation.spare",
         "alerts.local",
         "pauses",
+        "flush-test",
         "revisions",
         ConfigurationVersion.Folder,
         .. CopyRecords,
