@@ -1,5 +1,4 @@
 using Drcm.Consensus;
-using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
 
 namespace Drcm.Node;
@@ -38,26 +37,16 @@ internal sealed partial class Daemon
     /// (T7).</summary>
     private async Task RestartWhenDiskWorksAsync()
     {
-        var failedAt = MonotonicClock.Now;
         try
         {
-            while (parts.Loop.DiskResult is { } disk)
-            {
-                if (disk.Fault is not null)
-                    failedAt = MonotonicClock.Now;
-                else if (disk.Test.EndedAt is not null && disk.Test.BeganAt > failedAt && await MayReturnAsync())
-                    break;
+            while (!await parts.Loop.MayReturnAsync().WaitAsync(_stopping.Token))
                 await Task.Delay(DiskPollInterval, _stopping.Token);
-            }
             _mustRestart.TrySetResult();
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
             // The daemon ends anyway.
         }
-
-        Task<bool> MayReturnAsync() =>
-            parts.Loop.AskAsync((core, now) => core.MayReturn(now, failedAt)).WaitAsync(_stopping.Token);
     }
 
     /// <summary>Restarts the daemon without its log, because the projection was made from that log.</summary>

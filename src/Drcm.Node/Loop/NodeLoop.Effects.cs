@@ -55,7 +55,8 @@ internal sealed partial class NodeLoop : INodeEffects
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            LogPromiseFailed(_parts.Promises.FilePath, e.Message);
+            if (Volatile.Read(ref _promiseTrouble) is null)
+                LogPromiseFailed(_parts.Promises.FilePath, e.Message);
             return $"its promises cannot be written: {e.Message}";
         }
     }

@@ -69,7 +69,7 @@ internal sealed partial class NodeLoop
     [LoggerMessage(
         2004,
         LogLevel.Error,
-        "cannot store promises in {File}: {Reason}; this node acknowledges nothing until it can: make room on the disk"
+        "cannot store promises in {File}: {Reason}; this node acknowledges nothing until the disk has room and works"
     )]
     private partial void LogPromiseFailed(string file, string reason);
 }

@@ -22,8 +22,22 @@ internal sealed partial class NodeLoop
     private string? _tableTrouble;
     private string? _promiseTrouble;
 
-    /// <inheritdoc cref="DiskTester.Newest"/>
-    public DiskResult? DiskResult => _parts.Disk?.Newest;
+    /// <summary>When a failed flush ended this run's use of the log; null: none has.</summary>
+    private TimeSpan? _logFailedAt;
+
+    /// <summary>The disk has passed a test since then, and has failed none after it.</summary>
+    private bool _isDiskMended;
+
+    /// <summary>Tells the loop that a flush of the log has failed, and asks whether the daemon may restart.</summary>
+    public Task<bool> MayReturnAsync() =>
+        AskAsync(
+            (core, now) =>
+            {
+                _logFailedAt ??= now;
+                return _parts.Disk is not { } disk
+                    || (_isDiskMended && disk.Newest?.Test.EndedAt is not null && core.MayReturn(now));
+            }
+        );
 
     private void SaveRunTable(RunTable table)
     {
@@ -49,7 +63,10 @@ internal sealed partial class NodeLoop
             SaveRunTable(table);
         if (_takingOver is not null && _storing.IsCompleted && _parts.Clock.Now - _takeOverTriedAt >= TablePause)
             GiveHistoryUp();
-        var log = _parts.Log.Trouble is { } why ? $"its log cannot be written: {why}" : null;
+        _isDiskMended =
+            _parts.Disk?.Newest is { Fault: null, Test: var test }
+            && (_isDiskMended || (test.EndedAt is not null && test.BeganAt > _logFailedAt));
+        var log = !_isDiskMended && _parts.Log.Trouble is { } why ? $"its log cannot be written: {why}" : null;
         var disk =
             _core.State.Level >= FeatureLevel.Sixth && _parts.Disk?.Newest?.Fault is { } fault
                 ? $"the disk of its spool cannot be written: {fault}"
@@ -58,7 +75,8 @@ internal sealed partial class NodeLoop
         var damage = _parts.Log.Damage is null ? null : "it cannot use its log";
         if (damage is not null)
             _core.LogLost();
-        Step(now => _core.Trouble(now, damage ?? _tableTrouble ?? spool, isOfSpool: spool is not null));
+        var isOfSpool = spool is not null || _logFailedAt is not null;
+        Step(now => _core.Trouble(now, damage ?? _tableTrouble ?? spool, isOfSpool));
     }
 
     /// <summary>Marks that this node's log needs the features of a level, so that an older release refuses the

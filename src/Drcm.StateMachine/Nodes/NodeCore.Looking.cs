@@ -95,15 +95,15 @@ public partial class NodeCore
             };
 
     /// <summary>Whether a run whose log has failed may restart, now that its disk works. The next run would not
-    /// remember the trouble, so this one waits that time out, unless the others need its vote.</summary>
-    public bool MayReturn(TimeSpan now, TimeSpan failedAt)
+    /// remember the trouble, so this one waits for its end, unless the others need its vote.</summary>
+    public bool MayReturn(TimeSpan now)
     {
         var seen = SnapshotAt(now);
         var well = State.Voters.Count(voter =>
             voter != _options.Self && seen.RecentReportOf(voter) is { AnyTrouble: null, IsLeaving: false }
         );
         var isNeeded = !_pair.GivingUp.HasBegun && well <= State.Voters.Count / 2;
-        return isNeeded || now - failedAt >= _options.TroubleMemory;
+        return isNeeded || _trouble.What is null;
     }
 
     /// <summary>Time since the node's newest keep-alive arrived; null: none has arrived yet.</summary>

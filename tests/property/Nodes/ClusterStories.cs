@@ -372,16 +372,31 @@ public sealed class ClusterStories
     }
 
     [Fact]
-    public void Return_AfterAFailedFlush_WaitsUnlessItsVoteIsNeeded()
+    public void Return_AfterAFailedFlush_WaitsForTheEndOfTheTrouble()
     {
         var world = Settled();
         var host = world.Hosts[new NodeId("n2")];
-        Assert.False(host.Core!.MayReturn(host.Clock, failedAt: host.Clock));
-        Assert.True(host.Core.MayReturn(host.Clock, failedAt: host.Clock - World.TroubleMemory));
+        host.Trouble = "a flush has failed";
+        Assert.True(world.RunUntil(() => host.IsTroubled, Soon));
+
+        host.Trouble = "";
+        world.RunFor(World.TroubleMemory / 2);
+
+        Assert.False(host.Core!.MayReturn(host.Clock));
+        Assert.True(world.RunUntil(() => host.Core.MayReturn(host.Clock), World.TroubleMemory));
+    }
+
+    [Fact]
+    public void Return_ItsVoteIsNeeded_DoesNotWait()
+    {
+        var world = Settled();
+        var host = world.Hosts[new NodeId("n2")];
+        host.Trouble = "a flush has failed";
+        Assert.True(world.RunUntil(() => host.IsTroubled, Soon));
 
         world.Hosts[new NodeId("n3")].PowerOff(TimeSpan.FromHours(1));
 
-        Assert.True(world.RunUntil(() => host.Core.MayReturn(host.Clock, failedAt: host.Clock), Soon));
+        Assert.True(world.RunUntil(() => host.Core!.MayReturn(host.Clock), Soon));
     }
 
     [Fact]

@@ -42,6 +42,19 @@ public sealed partial class HealthTests
         Assert.Equal(isOffered, health.Sentences[0].Contains("drcm cluster recover", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Of_NoLeaderBecauseTheOwnLogHasFailed_SendsToAnotherNode()
+    {
+        var status = Good with
+        {
+            LogTrouble = "a flush has failed",
+            Cluster = Good.Cluster with { HasQuorum = false, Leader = null },
+            Nodes = [Node("n1"), Node("n2") with { HeardMs = 100 }],
+        };
+
+        Assert.EndsWith("ask another one what runs where.", Health.Of(status).Sentences[0], StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(100, "No quorum: n1 receives keep-alives from a majority of the voters, but reaches no leader")]
     [InlineData(1500, "No quorum: n1 reaches no majority")]

@@ -237,8 +237,9 @@ internal static class ClusterFindings
                 + "but reaches no leader"
                 + (doubts.IsEmpty ? "" : $": {Names(doubts)}")
                 + OwnServers.Of(status),
-            doubts.IsEmpty
-                ? "wait for the election. If this lasts, check that TCP passes between the nodes, and that their disks work"
+            status.LogTrouble is not null ? "this node is out of the log, so ask another one what runs where"
+                : doubts.IsEmpty
+                    ? "wait for the election. If this lasts, check that TCP passes between the nodes, and that their disks work"
                 : "check these nodes, and the network to them"
         );
     }
