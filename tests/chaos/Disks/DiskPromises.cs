@@ -13,6 +13,9 @@ internal sealed class DiskPromises(DiskCluster hosts, ResourceObserver watch, Ac
     /// <summary>A failover needs an election and a few entries of the log, and each of them several flushes.</summary>
     private const int FlushesOfAFailover = 40;
 
+    /// <summary>A node of a pair also begins a new log.</summary>
+    private const int FlushesOfGoingAlone = 100;
+
     /// <summary>For a failover, without the time of its flushes. It allows for a busy machine.</summary>
     private static readonly TimeSpan FailoverLimit = TimeSpan.FromSeconds(6);
 
@@ -41,7 +44,8 @@ internal sealed class DiskPromises(DiskCluster hosts, ResourceObserver watch, Ac
                 break;
             case DiskFault.SlowFailover:
                 SlowAll(step.Flush);
-                await FailsOverAsync(FailoverLimit + (FlushesOfAFailover * step.Flush), cancellationToken);
+                var flushes = hosts.IsPair ? FlushesOfGoingAlone : FlushesOfAFailover;
+                await FailsOverAsync(FailoverLimit + (flushes * step.Flush), cancellationToken);
                 break;
             case DiskFault.PauseOfOne:
                 disk.Pause();

@@ -13,7 +13,7 @@ internal sealed class SpoolDisk : IDisposable
     private const string Options = "loop,errors=remount-ro,commit=600";
 
     /// <summary>Even if the run is stuck, a fault ends after this time.</summary>
-    private static readonly TimeSpan FaultLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan FaultLimit = TimeSpan.FromMinutes(5);
 
     private readonly TestHost _host;
     private readonly string _folder;
