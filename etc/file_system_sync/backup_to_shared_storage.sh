@@ -10,9 +10,37 @@ unset SERVICENAME
 
 # shellcheck source-path=SCRIPTDIR source=sync_file_system_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_file_system_include.sh" || exit 1
+# shellcheck source-path=SCRIPTDIR source=set_aside_include.sh
+. "$(dirname -- "${BASH_SOURCE[0]}")/set_aside_include.sh" || exit 1
 
 RsyncMirror() { back_up_directory "$1" "${RYSNCargs[*]:---delete}"; }
 RsyncCopy() { back_up_directory "$1" "${RYSNCcopyargs[*]:-}"; }
+
+# Folders with files that were set aside are neither copied nor deleted, wherever they lie.
+ASIDE_PATTERN='*.drcm-aside-*/'
+
+# 1 with the reason: the directory $1 is empty, as a missing mount would be. A new file system has only lost+found.
+check_not_empty() {
+    [ -z "$(ls -A --ignore=lost+found -- "$1")" ] || return 0
+    say_empty "$1"
+    return 1
+}
+
+# Copies the directory $1 to the storage server. push_keeps: a folder below push_base for what is replaced.
+# shellcheck disable=SC2154,SC2317 # push_directory sets the variables, and calls it.
+copy_to_storage() {
+    local status=0 check="{ test -d '$push_needs' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; }"
+    local remote_options=(--rsh "$ssh" --rsync-path "$check && mkdir -p '$push_base' && rsync")
+    local rsync_options=(--filter="P $ASIDE_PATTERN" --exclude="$ASIDE_PATTERN" "${rsync_options[@]}")
+    "${rsync_command[@]}" "${rsync_options[@]}" --relative ${push_keeps:+--backup --backup-dir="$push_keeps" --suffix=} \
+        "${remote_options[@]}" -- "$1/" "$BACKUP_USER@$push_to:$(pattern_of "$push_base")/" || status=$?
+    case $status in
+        0 | "$RSYNC_PARTIAL" | "$RSYNC_VANISHED")
+            [ -z "$push_keeps" ] || keep_leftovers "$1" "$push_base/$push_keeps$1" || status=1
+            ;;
+    esac
+    return "$status"
+}
 
 # Prints a line that changes with each move, and when the directory $1 or a file system in it is another one.
 identity_of() {
@@ -28,7 +56,7 @@ identity_of() {
 # $1: directory, $2: the site's options as one word.
 back_up_directory() {
     local identity push_keeps=$kept
-    check_source "${1%/}" || return 0
+    check_source "${1%/}" && check_not_empty "${1%/}" || return 0
     identity=$(identity_of "$1")
     ! grep -qxF -- "$identity" <<<"$recorded" || push_keeps=''
     echo "$identity" >>"$identities"
@@ -39,7 +67,6 @@ RsyncRotate() {
     local day
     if [ "${2:-}" = 30 ]; then day=$(date -u +%d); else day=$(date -u +%w); fi
     local push_base=$push_base/Rotating/$day
-    local push_by="mkdir -p '$push_base' && rsync"
     RsyncMirror "$1"
 }
 
@@ -76,7 +103,7 @@ back_up() {
     fi
     # What push_directory needs to know.
     export push_to=$BACKUP_STORAGE_SERVER push_needs=$BACKUP_STORAGE_LOCATION push_base=$BACKUP_STORAGE_LOCATION/$CLUSTER_NAME
-    export push_by="mkdir -p '$push_base' && rsync"
+    export push_with=copy_to_storage
     case $push_to in *:*) push_to="[$push_to]" ;; esac
     for list in "$DRCMdir"/my_cluster_conf/*_sync_list.sh; do
         # The sync_*.sh write lists that nobody may need.

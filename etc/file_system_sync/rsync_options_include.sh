@@ -117,6 +117,9 @@ choose_trial_options() {
     done
 }
 
+# Prints a pattern that matches only the path $1. The other node expands wildcards, also in a destination.
+pattern_of() { printf '%s\n' "$1" | LC_ALL=C sed 's/[[*?]/[&]/g'; }
+
 # Prints why a push cannot have the option $1, or nothing.
 why_refused() {
     local option=$1

@@ -5,8 +5,8 @@
 #   RsyncMirror DIR   an exact copy: what is gone here is deleted there
 #   RsyncCopy DIR     what is gone here is kept there
 # The list is run twice: first with functions that only note its directories. When a line is not understood, nothing is copied.
-# Which of the two pushes is said by the cluster (drcm sync begin): the one that runs what is exclusive, under its lease. While a push
-# runs, rsync holds a lock file on both nodes. When its node loses the right to push, the daemons kill the processes that hold these files.
+# Which of the two pushes is said by the cluster (drcm sync begin): the one that runs what is exclusive, under its lease.
+# The daemon runs rsync for each directory, as this user (drcm sync push), and ends it when the node may no longer push.
 # DRCM (default drcm) is the command. BACKUP_SYNC_KBPS limits rsync, in KiB/s.
 # SYNC_OVERWRITE=yes in the environment, for one run by hand: pushes over a copy with changes that this node lacks.
 # They are set aside on that node (drcm aside list).
@@ -22,14 +22,15 @@ sync_overwrite=''
 . "$(dirname -- "${BASH_SOURCE[0]}")/sync_lists_include.sh" || exit 1
 # shellcheck source-path=SCRIPTDIR source=rsync_options_include.sh
 . "$(dirname -- "${BASH_SOURCE[0]}")/rsync_options_include.sh" || exit 1
-# shellcheck source-path=SCRIPTDIR source=set_aside_include.sh
-. "$(dirname -- "${BASH_SOURCE[0]}")/set_aside_include.sh" || exit 1
 : "${DRCM:=drcm}"
 
 RSYNC_VANISHED=24
 # What the other side says; its exit code does not always arrive.
 SAYS_BUSY='drcm: busy'
 SAYS_NO_TARGET='drcm: no such directory'
+# What the daemon says.
+SAYS_REFUSED='drcm: not pushed: '
+SAYS_EMPTY='drcm: empty'
 
 # More lines of one run than this are not worth a log entry each.
 SYNC_LOGGED_MAX=20
@@ -75,8 +76,10 @@ sync_error() {
     echo "ERROR - $*" >&2
     sync_failures=$((sync_failures + 1))
     # For run_lists, which has 5 open.
-    { echo failed >&5; } 2>/dev/null || :
+    { echo "${failure:-failed}" >&5; } 2>/dev/null || :
 }
+
+say_empty() { failure=empty sync_error "$1 is empty: it is not pushed over a copy that may be full"; }
 
 # 1 with the reason: DIR is not fit to be pushed. A mount that is missing looks like an empty directory.
 check_source() {
@@ -107,42 +110,29 @@ check_source() {
         sync_error "$directory cannot be read by $(id -un)"
         return 1
     fi
-    # A new file system has only lost+found.
-    if [ -z "$(ls -A --ignore=lost+found -- "$directory")" ]; then
-        sync_error "$directory is empty: it is not pushed over a copy that may be full"
-        return 1
-    fi
 }
 
-# $1: directory, $2: the site's options as one word. push_keeps: a folder below push_base for what is replaced.
-# Where to, and what to run there, is in push_*; push_to empty: nowhere. push_list empty: not to a node.
+# Has the daemon push the directory $1. $2: the site's options as one word.
+# shellcheck disable=SC2317 # push_directory calls it.
+hand_to_daemon() {
+    "$DRCM" sync push "$push_list" "$(primary_node)" "$(backup_node)" --token "$token" --directory "$1" \
+        --rules "$(checksum_of_options "$2" "$1")" --user "$BACKUP_USER" --to "${push_to//[][]/}" --ssh "$ssh" \
+        --rsync "${rsync_command[*]}" "${rsync_options[@]/#/--option=}" ${sync_overwrite:+"$sync_overwrite"}
+}
+
+# $1: directory, $2: the site's options as one word. push_to: where to. push_with: the function that copies it.
 push_directory() {
-    local directory=${1%/} status=0 errors rsync_options rsync_command remote_options rules aside='' aside_room=''
-    local one_filesystem=''
+    local directory=${1%/} status=0 errors rsync_options rsync_command
     local ssh="${SSH:-ssh} -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10"
+    ssh+=' -o ServerAliveInterval=10 -o ServerAliveCountMax=3'
     read -ra rsync_command <<<"${RYSNC:-rsync}"
     choose_options "$2" || return 0
     check_source "$directory" || return 0
-    [ -n "$push_to" ] || return 0
-    [ -z "${push_list:-}" ] || rules=$(checksum_of_options "$2" "$directory")
-    [ -z "${push_list:-}" ] || begin_directory "$directory" || return 0
-    local check="{ test -d '${push_needs:-$directory}' || { echo '$SAYS_NO_TARGET' >&2; exit 1; }; }"
-    # The umask applies only to the folders that rsync makes for what it keeps.
-    remote_options=(--rsh "$ssh -o ServerAliveInterval=10 -o ServerAliveCountMax=3"
-        --rsync-path "$check && ${aside:+umask 077 && }$push_by")
-    rsync_options=(--filter="P $ASIDE_PATTERN" --exclude="$ASIDE_PATTERN" "${rsync_options[@]}")
-    [ -z "$aside_room" ] || check_room "$directory" || return 0
-    { errors=$("${rsync_command[@]}" "${rsync_options[@]}" ${push_base:+--relative} \
-        ${push_keeps:+--backup --backup-dir="$push_keeps" --suffix=} \
-        ${one_filesystem:+--remote-option=--one-file-system} \
-        ${aside:+--backup --backup-dir="$aside"} "${remote_options[@]}" \
-        -- "$directory/" "$BACKUP_USER@$push_to:$(pattern_of "${push_base:-$directory}")/" 2>&1 >&3) ||
-        status=$?; } 3>&1
-    if [ -n "$aside" ] && has_not_kept "$errors"; then
-        echo "$errors" >&2
-        sync_error "files of $directory on $push_to could not be moved to ${aside%/*}, see above, so they stay"
-        return 0
-    fi
+    { errors=$("$push_with" "$directory" "$2" 2>&1 >&3) || status=$?; } 3>&1
+    case $errors in
+        "$SAYS_EMPTY"*) say_empty "$directory"; return 0 ;;
+        "$SAYS_REFUSED"*) sync_error "$directory is not pushed: ${errors#"$SAYS_REFUSED"}"; return 0 ;;
+    esac
     if only_attributes_failed "$status" "$errors"; then
         status=0
         errors="WARNING - $push_to could not store ACLs or extended attributes of $directory, so other users may have \
@@ -150,12 +140,7 @@ access to the copy; use a file system that has them. $(grep -m1 '^rsync:' <<<"$e
     fi
     [ -z "$errors" ] || echo "$errors" >&2
     case $status:$errors in
-        0:* | "$RSYNC_VANISHED":*)
-            aside=${aside:-${push_keeps:+$push_base/$push_keeps$directory}}
-            [ -z "$aside" ] || keep_leftovers "$directory" "$aside" || return 0
-            echo "INFO - $directory replicated to $push_to"
-            [ -z "${push_list:-}" ] || end_directory "$directory"
-            ;;
+        0:* | "$RSYNC_VANISHED":*) echo "INFO - $directory replicated to $push_to" ;;
         *"$SAYS_NO_TARGET"*) sync_error "${push_needs:-$directory} is not there on $push_to; make it, or mount it" ;;
         *"$SAYS_BUSY"*) sync_error "another push to $push_to is under way; the next run will do" ;;
         *"flock: cannot open"*"No such file"*)
@@ -183,12 +168,10 @@ ask_cluster() {
         echo "ERROR - the cluster cannot be asked who may push, see above; nothing is replicated" >&2
         return 1
     }
-    side='' active='' may_push='' why_not='' token='' peer_lock='' own_lock='' aside='' aside_room='' one_filesystem=''
+    side='' active='' may_push='' why_not='' token='' own_lock=''
     while IFS='=' read -r key value; do
         case $key in
-            side | active | may_push | why_not | token | peer_lock | own_lock | aside | aside_room | one_filesystem)
-                printf -v "$key" '%s' "$value"
-                ;;
+            side | active | may_push | why_not | token | own_lock) printf -v "$key" '%s' "$value" ;;
         esac
     done <<<"$answer"
 }
@@ -228,7 +211,7 @@ replicate_list() {
     local name=$1 patience=--nonblock
     # Run by the daemon before a move, there is no next run: an earlier one is waited for.
     [ "${DRCM_ACTION:-}" != push ] || patience=--timeout=30
-    sync_failures=0 push_to='' push_base='' push_needs='' push_by='' push_list=$name
+    sync_failures=0 push_to='' push_needs='' push_with=hand_to_daemon push_list=$name
     read_cluster_info || exit 1
     BACKUP_USER=${CLUSTER_BACKUP_USER:-${BACKUP_USER:-}}
     require_settings PRIMARY_FILESYSTEMS_IP BACKUP_FILESYSTEMS_IP BACKUP_USER || exit 1
@@ -255,16 +238,23 @@ replicate_list() {
     LOGfile=$(log_file "${HOSTNAME%%.*}-$name-filesystem-sync")
     [ ${#sync_lists[@]} -gt 0 ] || sync_lists=("$(list_of "$name")")
     check_lists "${sync_lists[@]}"
-    [ "$list_is_good" = yes ] || exit 1
+    [ "$list_is_good" = yes ] || { end_list --failed; exit 1; }
     exec 9>>"$own_lock" || exit 1
     flock "$patience" 9 ||
         { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
     case $push_to in *:*) push_to="[$push_to]" ;; esac
-    push_by="sh -c 'flock $patience --conflict-exit-code 75 \"\$0\" rsync \"\$@\"; status=\$?; [ \$status != 75 ] || echo \"$SAYS_BUSY\" >&2; exit \$status' '$peer_lock'"
-    logged_in "$LOGfile" run_lists "${sync_lists[@]}" || exit 1
-    # Only a complete push makes the other node's copy a copy.
-    "$DRCM" sync end "$name" "$(primary_node)" "$(backup_node)" --token "$token" ${sync_overwrite:+"$sync_overwrite"} >/dev/null || exit 1
-    exit 0
+    logged_in "$LOGfile" run_lists "${sync_lists[@]}"
+    # Only a complete push makes the other node's copy a copy. An empty directory has nothing that it could lack.
+    case $? in
+        0) end_list; exit ;;
+        "$ONLY_EMPTY") end_list && [ "${DRCM_ACTION:-}" = push ]; exit ;;
+        *) end_list --failed; exit 1 ;;
+    esac
+}
+
+end_list() {
+    "$DRCM" sync end "$push_list" "$(primary_node)" "$(backup_node)" --token "$token" "$@" \
+        ${sync_overwrite:+"$sync_overwrite"} >/dev/null || return 1
 }
 
 [ -z "${SERVICENAME:-}" ] || sync_list "${SERVICENAME/#otherfilesystems/other}"

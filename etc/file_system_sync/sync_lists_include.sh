@@ -92,11 +92,15 @@ check_lists() {
     esac
 }
 
-# Runs the lists. 1: a directory was not copied.
+ONLY_EMPTY=2
+
+# Runs the lists. 1: a directory was not copied. ONLY_EMPTY: all such directories are empty.
 run_lists() {
     local notes
     { notes=$(notes_of_lists "$@"); } 4>&1
-    [ "$notes" = end ]
+    [ "$notes" != end ] || return 0
+    [ "$(grep -vx empty <<<"$notes")" != end ] || return "$ONLY_EMPTY"
+    return 1
 }
 
 sync_list_template() {

@@ -97,7 +97,7 @@ internal sealed partial class NodeLoop : INodeEffects
             _parts.OwnPaths.Follow(_parts.Addresses.Places);
         _parts.FloatingAddresses.Follow(state.Definition!);
         _parts.Guard.Follow(state.Definition!, state.Level);
-        _parts.Replicator.Follow(index, state.Definition!);
+        _parts.Replicator.Follow(state.Definition!);
         _parts.Fencing.Follow(state.Definition!);
         _parts.Actions.Follow(state.Definition!);
         _parts.Mounts.Follow(index, state.Definition!);

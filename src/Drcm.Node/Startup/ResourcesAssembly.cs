@@ -4,6 +4,8 @@ using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Directories;
+using Drcm.Node.Replicas.Directories.Receiving;
+using Drcm.Node.Replicas.Directories.Sending;
 using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Addresses;
 using Drcm.Node.Resources.Announcements;
@@ -56,7 +58,7 @@ internal sealed record ResourcesAssembly(
         var safety = new DataSafety(local.SpoolDir) { Notice = text => safetyLog.LogWarning("{Text}", text) };
         var databases = new LocalReplicas(identity.Id, spool.Opened.Incarnation) { Watch = protection.Primaries };
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases, safety);
-        var copies = new CopyHistory(local.SpoolDir);
+        var copies = new CopyHistory(local.SpoolDir, local.RunDir);
         var gates = new PushGates(local.RunDir, local.ClusterGroup);
         var replicator = new Replicator(
             identity.Id,
@@ -82,7 +84,8 @@ internal sealed record ResourcesAssembly(
     {
         Func<Task<ClusterState>> look = () => loop.AskAsync((core, _) => core.State);
         var sync = new PushReceiver(identity.Id, log.Requests, PushHistory, Gates, Safety, look);
-        Replicator.Connect(
+        var tools = new PushTools(identity.Id, Gates.MakeFolder, groups, Logs);
+        Replicator.Links = new(
             look,
             async (push, cancellationToken) =>
             {
@@ -101,15 +104,15 @@ internal sealed record ResourcesAssembly(
                 return (await commands.RunAsync($"node:{identity.Id}", request, cancellationToken))?.Outcome
                     == CommandOutcome.Committed;
             },
+            copies => loop.Notice((own, _) => own.CopiesSeen(copies)),
             sync,
-            new Pusher(identity.Id, PushHistory, sync, new ScriptRunner(), groups, Logs, TimeProvider.System),
+            new Pusher(PushHistory, sync, tools),
             new ListScripts(
-                identity.Id,
                 Path.GetDirectoryName(Path.GetFullPath(identity.ConfigFile))!,
-                new ScriptRunner(),
-                groups,
-                Logs
-            )
+                identity.Local.RunDir,
+                tools
+            ),
+            Safety
         );
     }
 

@@ -391,6 +391,9 @@ public enum PushSource
 
     /// <summary>It is missing, not mounted, or not wholly readable.</summary>
     Unusable = 2,
+
+    /// <summary>The list names no directory for both nodes any more, so the log forgets it.</summary>
+    Unlisted = 3,
 }
 
 /// <summary>Every configured node knows the features of the level: they are available from here on, and releases that

@@ -252,6 +252,7 @@ public partial class NodeCore
             Addresses = _reconciler.Notices.Reports,
             Databases = _host.DatabasesAt(now, State),
             Disks = State.Level >= FeatureLevel.Third ? _host.Disks : [],
+            Copies = State.Level >= FeatureLevel.Sixth ? _host.Copies : [],
         };
         if (_reported is not null && NodeReports.AreEqual(_reported, report))
             return;

@@ -71,6 +71,11 @@ public sealed class OwnHost
 
     internal ImmutableArray<DiskReport> Disks { get; private set; } = [];
 
+    internal ImmutableArray<CopyReport> Copies { get; private set; } = [];
+
+    /// <summary>The present state of this host's copies of replicated directories.</summary>
+    public void CopiesSeen(ImmutableArray<CopyReport> copies) => Copies = [.. copies.Take(CopyReport.CountMax)];
+
     internal string Gateways { get; private set; } = "";
 
     /// <summary>The addresses of the default gateways that this node of a pair would ask.</summary>

@@ -49,6 +49,9 @@ public sealed record ActionRequest(
     /// <summary>For a monitor: a process of the resource has ended, so somebody may just have started it again.
     /// </summary>
     public bool IsAfterEnd { get; init; }
+
+    /// <summary>For a stop: all resources that this node is giving up, and that may still be here.</summary>
+    public ImmutableArray<ResourceId> Leaving { get; init; } = [];
 }
 
 public enum ActionOutcome
@@ -81,6 +84,10 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
 
     /// <summary>When the resource had stopped, if a last push of its directories followed.</summary>
     public DateTimeOffset? StoppedAt { get; init; }
+
+    /// <summary>For a stop: resources whose stops the last push of its directories still waits for. The node keeps the
+    /// slot until they have ended, because only an owner may push.</summary>
+    public ImmutableArray<ResourceId> Awaited { get; init; } = [];
 
     /// <summary>For <see cref="ActionKind.Look"/>: sockets, timers and paths that would start the service again,
     /// separated by blanks.</summary>

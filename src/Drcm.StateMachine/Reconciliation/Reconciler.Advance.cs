@@ -358,6 +358,7 @@ public partial class Reconciler
             IsFirstTry = resource.FailuresInRow == 0,
             IsAfterEnd = kind == ActionKind.Monitor && resource.HasEnded,
             IsAlone = kind != ActionKind.Look && (resource.Here.IsExclusive || resource.UsesExclusive),
+            Leaving = kind == ActionKind.Stop ? _leavingIds ??= [.. _leaving.Select(r => r.Id)] : [],
         };
         _begun.Add(resource.Action);
         _acting.Add(_lastActionId, resource.Id);

@@ -117,7 +117,7 @@ public partial class Reconciler
         if (result.Outcome == ActionOutcome.Succeeded)
         {
             resource.BeKnown(now + AskInterval);
-            BeStopped(resource, action.Token, result.Detail, effects, result.StoppedAt);
+            BeStopped(resource, action.Token, result.Detail, effects, result);
             return;
         }
         if (result.IsFinal && resource.IsStartImpossible)
@@ -151,7 +151,7 @@ public partial class Reconciler
         LogIndex token,
         string how,
         IReconcilerEffects effects,
-        DateTimeOffset? stoppedAt = null
+        ActionResult? stop = null
     )
     {
         var loss = resource.StoppedFor;
@@ -171,7 +171,8 @@ public partial class Reconciler
             if (resource.IsToRestart || record.Token > token)
                 continue;
             record.IsFinished = true;
-            record.OutSince = stoppedAt ?? loss?.At;
+            record.OutSince = stop?.StoppedAt ?? loss?.At;
+            record.Awaited = stop?.Awaited ?? [];
             record.Detail = Words.Clip(how);
         }
         effects.Note($"stopped {resource.Id}{(how.Length > 0 ? $": {how}" : "")}");

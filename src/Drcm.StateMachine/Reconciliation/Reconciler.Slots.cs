@@ -16,6 +16,9 @@ public partial class Reconciler
         /// <summary>Nothing runs under this token, and never will (O10).</summary>
         public bool IsFinished { get; set; }
 
+        /// <inheritdoc cref="ActionResult.Awaited"/>
+        public ImmutableArray<ResourceId> Awaited { get; set; } = [];
+
         public int Failures { get; set; }
 
         /// <inheritdoc cref="SlotReport.OutSince"/>
@@ -129,7 +132,9 @@ public partial class Reconciler
     private RunPhase PhaseOf(SlotState slot, SlotRecord record)
     {
         if (record.IsFinished)
-            return RunPhase.Stopped;
+            return slot.Phase == SlotPhase.Revoked && AreStopping(record.Awaited)
+                ? RunPhase.Stopping
+                : RunPhase.Stopped;
         if (!_resources.TryGetValue(slot.Id.Resource, out var resource))
             return RunPhase.Starting;
         return resource.Phase switch
@@ -143,6 +148,11 @@ public partial class Reconciler
             LocalPhase.Absent or LocalPhase.Starting => IsToStop(slot) ? RunPhase.Stopping : RunPhase.Starting,
         };
     }
+
+    /// <summary>A stop that has failed may take long, so nothing waits for it.</summary>
+    private bool AreStopping(ImmutableArray<ResourceId> all) =>
+        all.Any(id => _resources.GetValueOrDefault(id) is { MayBeHere: true, UnwantedSince: not null })
+        && !all.Any(id => _resources.GetValueOrDefault(id)?.StopFailures > 0);
 
     private static bool IsToStop(SlotState slot) => slot.Phase is SlotPhase.Revoked or SlotPhase.Releasing;
 

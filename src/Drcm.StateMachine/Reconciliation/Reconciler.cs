@@ -51,6 +51,9 @@ public partial class Reconciler
     /// thousands.</summary>
     private readonly List<LocalResource> _leaving = [];
 
+    /// <summary>Their names, which all stops of one step share; null: no stop has asked yet.</summary>
+    private ImmutableArray<ResourceId>? _leavingIds;
+
     private readonly OwnSlots _ownSlots;
     private UnitNames _units = UnitNames.None;
     private RunTable _saved;
@@ -132,6 +135,7 @@ public partial class Reconciler
         EndMaintenance(input, wanted);
         _unwanted.Clear();
         _leaving.Clear();
+        _leavingIds = null;
         _earlier.Clear();
         foreach (var resource in Awake)
             Mark(resource, input, wanted);

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.State;
 
-/// <summary>What the log knows about the copies of one row of <c>[CM_REPLICATION]</c>.</summary>
-/// <param name="Name">The row.</param>
+/// <summary>What the log knows about the copies of one row or list.</summary>
+/// <param name="Name">As in <see cref="ReplicatedFiles"/>.</param>
 /// <param name="Place">Its resource and its path. With another one, nothing is known.</param>
 /// <param name="KnownAt">Index from which it is recorded.</param>
 /// <param name="Writer">The node that has run the resource last.</param>
@@ -10,6 +10,12 @@ public sealed record DirectoryState(string Name, string Place, LogIndex KnownAt,
 {
     public ImmutableSortedDictionary<NodeId, DirectoryCopy> Copies { get; init; } =
         ImmutableSortedDictionary<NodeId, DirectoryCopy>.Empty;
+
+    /// <summary>The nodes of a list; null: it is a row.</summary>
+    public NodePair? Pair { get; init; }
+
+    /// <summary>A former writer whose last changes the present one lacks, until it gets a complete push.</summary>
+    public NodeId? Unsent { get; init; }
 
     public DirectoryCopy On(NodeId node) => Copies.GetValueOrDefault(node) ?? DirectoryCopy.None;
 

@@ -114,6 +114,10 @@ internal static class StateFields
             Copies = f.Map(d?.Copies ?? ImmutableSortedDictionary<NodeId, DirectoryCopy>.Empty, static (ref f, c) =>
                 new(f.Node(c.Key), f.Part(c.Value, Copy))
             ),
+            Pair = f.HasValue(d?.Pair is not null)
+                ? f.Part(d?.Pair ?? default, static (ref f, p) => new NodePair(f.Node(p.Primary), f.Node(p.Backup)))
+                : null,
+            Unsent = f.HasValue(d?.Unsent is not null) ? f.Node(d?.Unsent) : null,
         };
 
     private static DirectoryCopy Copy(ref StoredFields f, DirectoryCopy? c) =>

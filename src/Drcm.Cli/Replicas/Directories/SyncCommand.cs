@@ -4,8 +4,8 @@ using Drcm.StateMachine.Views.Text;
 namespace Drcm.Cli.Replicas.Directories;
 
 /// <summary><c>drcm sync</c>: shows and starts pushes, the rsync runs that copy a directory from its active node (the
-/// owner) to the nodes that may take over. Each directory is a row of <c>[CM_REPLICATION]</c> in cm.cfg. <c>begin</c>
-/// and <c>end</c> serve the cron scripts in <c>file_system_sync</c>, which run rsync themselves.</summary>
+/// owner) to the nodes that may take over. Each directory is a row of <c>[CM_REPLICATION]</c> in cm.cfg. The other
+/// commands serve the cron scripts in <c>file_system_sync</c>.</summary>
 internal static class SyncCommand
 {
     public static Command Create() =>
@@ -15,6 +15,7 @@ internal static class SyncCommand
             Status(),
             Run(),
             ListCommands.Begin(),
+            ListCommands.Push(),
             ListCommands.End()
         );
 

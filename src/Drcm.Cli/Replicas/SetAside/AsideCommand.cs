@@ -4,7 +4,7 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.SetAside;
 
-/// <summary><c>drcm aside</c>: lists and removes the data that nodes have set aside. Before replication overwrites
+/// <summary><c>drcm aside</c>: lists, restores and removes data that are set aside. Before replication overwrites
 /// files or a database that may exist nowhere else, drcm moves them to a separate folder. They use disk space there, so
 /// the operator needs a way to find and delete them.</summary>
 internal static class AsideCommand
@@ -12,8 +12,9 @@ internal static class AsideCommand
     public static Command Create() =>
         CommandAction.Family(
             "aside",
-            "data that drcm has set aside instead of overwriting them: list, or remove",
+            "data that drcm has set aside instead of overwriting them: list, restore or remove",
             List(),
+            Restore(),
             Remove()
         );
 
@@ -42,10 +43,45 @@ internal static class AsideCommand
         );
     }
 
+    private static (Argument<string> Node, Argument<string> Path) Place() =>
+        (
+            new("NODE") { Description = "the node that has the data" },
+            new("PATH") { Description = "as drcm aside list shows it" }
+        );
+
+    private static Command Restore()
+    {
+        var (node, path) = Place();
+        var all = new Option<bool>("--all") { Description = "also files that the site may have deleted on purpose" };
+        var replace = new Option<bool>("--replace") { Description = "also over files that exist; those are set aside" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "only show what would be done" };
+        var command = new Command(
+            "restore",
+            "copy lost files back into their replicated directory; use it on the owner"
+        )
+        {
+            node,
+            path,
+            all,
+            replace,
+            dryRun,
+        };
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var (name, place) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(path).TrimEnd('/'));
+                var restore = new AsideRestore(name, place, parsed.GetValue(all), parsed.GetValue(replace));
+                var request = new AsideRestoreRequest(new(DryRun: parsed.GetValue(dryRun), Restore: restore));
+                await foreach (var answer in client.AllAsync(request, cancellationToken))
+                    parsed.Terminal.Out.Write(answer.Text);
+                return ExitCodes.Success;
+            }
+        );
+    }
+
     private static Command Remove()
     {
-        var node = new Argument<string>("NODE") { Description = "the node that has the data" };
-        var path = new Argument<string>("PATH") { Description = "as drcm aside list shows it" };
+        var (node, path) = Place();
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
         var command = new Command("remove", "delete data that are set aside, for good") { node, path, yes };
         return command.Changing(
@@ -79,7 +115,8 @@ internal static class AsideCommand
         status.SetAside.IsEmpty
             ? $"Nothing is set aside{(WhyIncomplete(status) is null ? "" : $" on {status.Cluster.Node}")}.\n"
             : string.Join('\n', status.SetAside.Select(line => Entry(line, status.At)))
-                + "\nCopy back what you need, then run drcm aside remove NODE PATH.\n";
+                + "\nCopy back what you need; drcm aside restore NODE PATH does that for a replicated directory. Then run "
+                + "drcm aside remove NODE PATH.\n";
 
     private static string? WhyIncomplete(ClusterStatus status) =>
         !status.Cluster.HasQuorum ? $"{status.Cluster.Node} has no quorum"

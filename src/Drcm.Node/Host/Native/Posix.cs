@@ -17,6 +17,7 @@ internal static unsafe partial class Posix
     internal const int Eacces = 13;
     internal const int Enotdir = 20;
     internal const int Enotty = 25;
+    internal const int Enospc = 28;
     internal const int Erange = 34;
     internal const int Eopnotsupp = 95;
 

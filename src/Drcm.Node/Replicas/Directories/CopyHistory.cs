@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Drcm.Node.Host.Files;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Replicas.Directories;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
@@ -10,7 +11,7 @@ namespace Drcm.Node.Replicas.Directories;
 /// <c>spool_dir/copies</c>, flushed before it counts. Thread-safe.</summary>
 /// <remarks>A push is an rsync run from the active node (the owner). Each ownership has a fencing token, and a lineage
 /// is a sequence of them. A list is a set of directories that a cron script pushes.</remarks>
-internal sealed class CopyHistory(string spoolDir)
+internal sealed class CopyHistory(string spoolDir, string runDir)
 {
     public const string DirectoryName = "copies";
 
@@ -18,31 +19,21 @@ internal sealed class CopyHistory(string spoolDir)
     /// one.</summary>
     private const string ListPrefix = "list-";
 
-    private readonly string _directory = Path.Combine(spoolDir, DirectoryName);
     private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
-    /// <summary>The lists that <see cref="CheckBeforeStart"/> has read since their last push or owner. <c>Writing</c>
-    /// skips its own check for them, which would count the new owner's writes as changes.</summary>
-    private readonly HashSet<CopyName> _checked = [];
+    public string Folder { get; } = Path.Combine(spoolDir, DirectoryName);
 
     /// <summary>The records of the pushes that each directory has had.</summary>
-    public CopyRecords Records
-    {
-        get
-        {
-            lock (_lock)
-                return field ??= new CopyRecords(_directory, Write);
-        }
-    }
+    public CopyRecords Records { get; } = new(Path.Combine(spoolDir, DirectoryName), runDir);
 
-    public CopyRevisions Revisions
+    /// <summary>A file that outlasts the daemon, but no boot.</summary>
+    public static string RunFileOf(string runDir, string name) => Path.Combine(runDir, DirectoryName, name);
+
+    public static void WriteRunFile(string runDir, string name, string text)
     {
-        get
-        {
-            lock (_lock)
-                return field ??= new CopyRevisions(spoolDir, Records);
-        }
+        Directory.CreateDirectory(RunFileOf(runDir, ""));
+        RunFile.ReplacePrivately(runDir, RunFileOf(runDir, name), text);
     }
 
     public static string KeyOf(CopyName name) => name.IsList ? ListPrefix + name.Name : $"row-{name.Name}";
@@ -55,7 +46,7 @@ internal sealed class CopyHistory(string spoolDir)
         var key = KeyOf(name);
         if (_known.TryGetValue(key, out var known))
             return known;
-        var path = Path.Combine(_directory, key);
+        var path = Path.Combine(Folder, key);
         if (!File.Exists(path))
             return CopyLineage.None;
         var lineage = CopyLineage.Parse(File.ReadAllText(path))
@@ -69,27 +60,7 @@ internal sealed class CopyHistory(string spoolDir)
     public void Writing(CopyName name, LogIndex token)
     {
         lock (_lock)
-        {
-            var before = Of(name);
-            var after = before.Writing(token);
-            if (after == before)
-                return;
-            if (!_checked.Remove(name))
-                Records.NoteChanged(name);
-            Store(name, after);
-        }
-    }
-
-    /// <summary>Looks for changed files before the first resource of a list starts. The list gets its token only when
-    /// all of them run, and by then they have written.</summary>
-    public void CheckBeforeStart(CopyName name)
-    {
-        lock (_lock)
-        {
-            if (!_checked.Contains(name))
-                Records.NoteChanged(name);
-            _checked.Add(name);
-        }
+            SetLineage(name, Of(name).Writing(token));
     }
 
     /// <summary>Records that the copy is complete and has the history of its source, or that an operator gave up the
@@ -100,21 +71,12 @@ internal sealed class CopyHistory(string spoolDir)
     {
         lock (_lock)
         {
-            _checked.Remove(name);
-            Store(name, lineage);
+            if (BestEffort.Read(() => $"{Of(name)}", null) == $"{lineage}")
+                return;
+            Directory.CreateDirectory(Folder);
+            DurableFile.Replace(Path.Combine(Folder, KeyOf(name)), Encoding.ASCII.GetBytes($"{lineage}\n"));
+            _known[KeyOf(name)] = lineage;
         }
-    }
-
-    private void Store(CopyName name, CopyLineage lineage)
-    {
-        Write(KeyOf(name), lineage + "\n");
-        _known[KeyOf(name)] = lineage;
-    }
-
-    private void Write(string key, string text)
-    {
-        Directory.CreateDirectory(_directory);
-        DurableFile.Replace(Path.Combine(_directory, key), Encoding.ASCII.GetBytes(text));
     }
 }
 
@@ -123,5 +85,9 @@ internal sealed class CopyHistory(string spoolDir)
 internal sealed record CopyName(string Name, bool IsList)
 {
     /// <summary>The command with which an operator overwrites the changes that only the other node has.</summary>
-    public string Overwriting => IsList ? $"SYNC_OVERWRITE=yes sync_{Name}.sh" : $"drcm sync run {Name} --overwrite";
+    public string Overwriting =>
+        ReplicatedFiles.Pushing(IsList ? ReplicatedFiles.NameOf(Name) : Name, overwrites: true);
+
+    public static CopyName Of(ReplicatedFiles files) =>
+        ReplicatedFiles.ListOf(files.Name) is { } list ? new(list, IsList: true) : new(files.Name, IsList: false);
 }

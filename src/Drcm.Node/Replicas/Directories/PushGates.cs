@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts.Native;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Directories;
@@ -35,6 +36,9 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     public static string Receiving(CopyName name) => CopyHistory.KeyOf(name) + ".in";
 
+    /// <summary>For runs that change nothing in the directory. They only have to reach the right host.</summary>
+    public static string Scanning(CopyName name) => CopyHistory.KeyOf(name) + ".scan";
+
     public static string Pushing(CopyName name) => CopyHistory.KeyOf(name) + ".out";
 
     /// <summary>The key of a gate on the node that pushes.</summary>
@@ -46,17 +50,37 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         $"{token.Value}@"
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(receiver.Value)), 0, HashBytes);
 
+    /// <summary>The folder of all gates, which the accounts of pushes may enter.</summary>
+    public string Folder => _directory;
+
+    /// <summary>Creates <see cref="Folder"/>.</summary>
+    public string MakeFolder() => Made(_directory);
+
+    /// <summary>The lock file that a script on this node holds.</summary>
+    public string OpenOwn(CopyName name, string key) => Open(Pushing(name), key);
+
+    public string OpenForScans(CopyName name, string key) => Open(Scanning(name), key);
+
+    /// <summary>The lock file without which no rsync changes this node's files.</summary>
+    public string OpenForPushes(CopyPlace place, string key, Permit permit)
+    {
+        permit.Require(place.Directory);
+        return Open(Receiving(place.Name), key);
+    }
+
+    private string Made(string folder)
+    {
+        if (!Directory.Exists(folder))
+            SetPermissions(Directory.CreateDirectory(folder).FullName, FolderMode);
+        return folder;
+    }
+
     /// <summary>Creates the lock file for this key, or returns the existing one.</summary>
     /// <exception cref="IOException">The file cannot be created.</exception>
     /// <exception cref="UnauthorizedAccessException">The file cannot be created.</exception>
-    public string Open(string gate, string key)
+    private string Open(string gate, string key)
     {
-        var directory = Path.Combine(_directory, gate, key);
-        foreach (var step in new[] { _directory, Path.Combine(_directory, gate), directory })
-        {
-            if (!Directory.Exists(step))
-                SetPermissions(Directory.CreateDirectory(step).FullName, FolderMode);
-        }
+        var directory = Made(Path.Combine(Made(Path.Combine(MakeFolder(), gate)), key));
         var path = Path.Combine(directory, "lock");
         if (File.Exists(path))
             return path;

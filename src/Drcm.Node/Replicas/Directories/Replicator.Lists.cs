@@ -1,6 +1,7 @@
-using System.Collections.Concurrent;
+using Drcm.Node.Host.Scripts.Native;
+using Drcm.Node.Replicas.Directories.Sending;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
@@ -8,243 +9,277 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>Answers the cron scripts in <c>file_system_sync</c>, each of which copies (pushes) a list of directories
-/// with rsync. They ask first, so that only the active node pushes, under its current fencing token. A gate is a lock
-/// file that a push holds; closing it ends that push. A list follows all exclusive resources whose home is the primary
-/// node and whose backup is the backup node.</content>
+/// <content>Answers the cron scripts in <c>file_system_sync</c>. Each asks whether this node may push its list, hands
+/// over one directory after the other, and reports the end. A list follows all exclusive resources whose home is the
+/// primary node and whose backup is the backup node.</content>
 internal sealed partial class Replicator
 {
-    /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
-    public const int ListsMax = 64;
+    /// <summary>Lists have no timeout of their own.</summary>
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromDays(7);
 
-    private readonly ConcurrentDictionary<string, ListUse> _lists = new(StringComparer.Ordinal);
+    private ListUse? UseOf(ReplicatedFiles files) => Links.Scripts.All.GetValueOrDefault(CopyName.Of(files).Name);
 
-    /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other
-    /// lists.</summary>
-    private async Task CheckListsAsync(ClusterState state, CancellationToken cancellationToken)
+    /// <summary>Ends the scripts that may no longer push. Runs the script for a node that has missed pushes, because a
+    /// failback or a move would otherwise wait for cron.</summary>
+    private async Task CheckListAsync(ClusterState state, ReplicatedFiles files, CancellationToken cancellationToken)
     {
-        foreach (var (list, use) in _lists)
+        var (name, owner, to) = (CopyName.Of(files), files.OwnerIn(state), files.Pair!.Value.Other(_self));
+        var key = WhyNotPush(state, files) is null ? PushGates.KeyOf(owner.Token) : null;
+        try
         {
-            var name = new CopyName(list, IsList: true);
-            var owner = ActiveSide.OfPair(state, use.Pair.Primary, use.Pair.Backup);
-            try
-            {
-                if (owner.Node == _self)
-                {
-                    if (TryRecordOwnership(name, owner.Token))
-                        await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
-                    await _gates.CloseAsync(
-                        PushGates.Pushing(name),
-                        LeaseLeft > TimeSpan.Zero ? PushGates.KeyOf(owner.Token) : null,
-                        cancellationToken
-                    );
-                }
-                else
-                {
-                    await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken);
-                }
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                LogNotNoted(list, e.Message);
-            }
+            await _gates.CloseAsync(PushGates.Pushing(name), key, cancellationToken);
+            if (key is null || files.Slot.Phase != SlotPhase.Started || UseOf(files)?.IsShared != true)
+                return;
+            var (known, schedule) = (state.Directories.GetValueOrDefault(files.Name), ScheduleOf(name, to));
+            var (epoch, isUp) = (PushRule.EpochOf(state, files.Name, to), state.Nodes[to].Status == NodeStatus.Up);
+            var isMissed = isUp ? known?.On(to) is { IsBehind: true, Claim: not CopyClaim.Held } : known is null;
+            if (
+                !isMissed
+                || !schedule.IsDue(PollInterval, ListTimeout, owner.Token, epoch)
+                || !schedule.Script.IsCompleted
+            )
+                return;
+            schedule.Begin(owner.Token, epoch);
+            if (!isUp)
+                await ReportListAsync(state, files, $"{to} is down", cancellationToken);
+            else if (!PushGates.IsInUse(_gates.OpenOwn(name, key)))
+                _started.Add(schedule.Script = RunScriptAsync(state, files, to, null, cancellationToken));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogNotNoted(name.Name, e.Message);
         }
     }
 
-    /// <summary>Answers a script that wants to push. If this node is active and the receiver agrees, the answer has the
-    /// lock files that rsync must hold.</summary>
-    private async Task<ImmutableArray<ControlAnswer>> BeginListAsync(
+    /// <param name="last">The time for the last push; null: it is not that.</param>
+    private async Task RunScriptAsync(
+        ClusterState state,
+        ReplicatedFiles files,
+        NodeId to,
+        TimeSpan? last,
+        CancellationToken cancellationToken
+    )
+    {
+        var (name, token) = (CopyName.Of(files), files.OwnerIn(state).Token);
+        using var lease = Lease(new(name, token, to, cancellationToken));
+        var why = await Links.Scripts.RunAsync(
+            name.Name,
+            files.Slot.Id.Resource,
+            token,
+            last ?? ListTimeout,
+            lease.Ended
+        );
+        // A script reports a complete push itself, but it cannot know that it was the last.
+        if (
+            !lease.Ended.IsCancellationRequested
+            && (last is null ? why is not null : files.Slot.Phase == SlotPhase.Revoked)
+        )
+            await ReportListAsync(state, files, why, cancellationToken, isLast: last is not null);
+    }
+
+    /// <param name="why">Null: the push is complete.</param>
+    private Task ReportListAsync(
+        ClusterState state,
+        ReplicatedFiles files,
+        string? why,
+        CancellationToken cancellationToken,
+        bool isLast = false,
+        PushSource source = default
+    )
+    {
+        var outcome = why is null ? PushOutcome.Complete : PushOutcome.Failed;
+        var result = new PushResult(outcome, why ?? "its script has ended", source)
+        {
+            Token = files.OwnerIn(state).Token,
+        };
+        return ReportAsync(state, files, files.Pair!.Value.Other(_self), result, isLast, cancellationToken);
+    }
+
+    private async Task<ControlAnswer> AnswerScriptAsync(
+        string command,
         SyncRequest request,
         uint user,
         CancellationToken cancellationToken
     )
     {
-        var state = await _readState();
-        if (ValidateRequest(state, request, out var primary, out var backup) is { } refusal)
-            return [refusal];
-        var name = new CopyName(request.Name, IsList: true);
-        if (!_lists.ContainsKey(request.Name) && _lists.Count >= ListsMax)
-            return
-            [
-                ControlAnswer.Refused($"more than {ListsMax} lists", "put several directories into one", RefusedCode),
-            ];
-        if (!_lists.ContainsKey(request.Name))
-            _changedLists.MissRun(name);
-        if (request.Directory.Length == 0 || !_lists.ContainsKey(request.Name))
-            _lists[request.Name] = new ListUse(new NodePair(primary, backup), user, request.IsShared);
-        var owner = ActiveSide.OfPair(state, primary, backup);
+        var state = await Links.ReadState();
+        if (ScriptRequest.WhyNot(state.Definition, _self, request, out var pair) is { } refusal)
+            return refusal;
+        if (!Accounts.TryFindUser(user, out var account))
+            return ControlAnswer.Refused($"user {user} has no account", "run the script as another one", RefusedCode);
+        if (!Links.Scripts.All.ContainsKey(request.Name) && Links.Scripts.All.Count >= ListScripts.ListsMax)
+            return ControlAnswer.Refused(
+                $"more than {ListScripts.ListsMax} lists",
+                "put several directories into one",
+                RefusedCode
+            );
+        var use = Links.Scripts.Asking(
+            request,
+            pair,
+            account.Name,
+            isFirst: command == ControlProtocol.SyncBegin && request.Directory.Length == 0
+        );
+        var (owner, files) = (
+            ActiveSide.OfPair(state, pair.Primary, pair.Backup),
+            ReplicatedFiles.Of(state, ReplicatedFiles.NameOf(request.Name), pair)
+        );
+        var script = new ScriptRequest(request, pair, _self, owner, LeaseLeft > TimeSpan.Zero);
         if (owner.Node == _self)
-            _history.Writing(name, owner.Token);
-        if (request.Directory.Length == 0)
-            _history.Records.NoteMissing(name);
-        if (request is { Directory: "", Rules: not "" and var revision })
-            _history.Revisions.See(name, revision, unchangedSince: revision);
-        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
-            return [Denial(whyNot)];
-        var other = _self == primary ? backup : primary;
-        if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up)
-            return [Denial($"{other} is down")];
-        var question = Question(request, owner.Token, primary, backup);
-        if (request.Directory.Length > 0)
+            _history.Writing(script.Name, owner.Token);
+        var whyNot = PushRule.WhyNotPush(owner, _self, LeaseLeft);
+        if (command == ControlProtocol.SyncBegin)
         {
-            var versions = _history.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), owner.Token);
-            _changedLists.Offer(name, request.Directory);
-            question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
+            foreach (var copy in request.Directory.Length == 0 ? _history.Records.All(script.Name) : [])
+                copy.Look();
+            return new(
+                Grant: whyNot is null
+                    ? await BeginAsync(state, files!, script, use, cancellationToken)
+                    : script.Denial(whyNot)
+            );
         }
-        var permission = await (
-            request.Directory.Length == 0
-                ? _receiver!.AskAsync(other, question, cancellationToken)
-                : _receiver!.AskToBeginAsync(other, question, cancellationToken)
+        if (whyNot is null && owner.Token.Value != request.Token)
+            whyNot = $"the push was begun under token {request.Token}, it is {owner.Token} by now";
+        if (command == ControlProtocol.SyncEnd)
+            return whyNot is null
+                ? await EndAsync(state, files!, script, use, cancellationToken)
+                : ScriptRequest.Refused(whyNot);
+        return new(
+            Pushed: whyNot is null
+                ? await PushForAsync(state, files!, script, use, account.Name, cancellationToken)
+                : new(null, whyNot)
         );
-        if (permission.WhyNot.Length > 0)
-            return [Denial(permission.WhyNot)];
-        var (gate, key) = (PushGates.Pushing(name), PushGates.KeyOf(owner.Token));
-        await _gates.CloseAsync(gate, key, cancellationToken);
-        var ownLock = _gates.Open(gate, key);
-        // Cron may start the script while its last run still pushes.
-        if (request.Directory.Length == 0 && !PushGates.IsInUse(ownLock))
-            _changedLists.BeginRun(name);
-        var grant = new SyncGrant(
-            LocalRole(),
-            ActiveRole(),
-            true,
-            "",
-            owner.Token.Value,
-            permission.Lock,
-            ownLock,
-            permission.Aside,
-            permission.Room,
-            permission.IsOneFilesystem
-        );
-        return [new ControlAnswer(Grant: grant)];
-
-        ControlAnswer Denial(string why)
-        {
-            if (request.Directory.Length == 0)
-                _changedLists.MissRun(name);
-            return new(Grant: new SyncGrant(LocalRole(), ActiveRole(), false, why, owner.Token.Value));
-        }
-        string LocalRole() => _self == primary ? "primary" : "backup";
-        // Without a lease, a node only knows which node was active last.
-        string ActiveRole() =>
-            owner.Node is not { } node || (node == _self && LeaseLeft <= TimeSpan.Zero) ? "none"
-            : node == primary ? "primary"
-            : "backup";
     }
 
-    /// <summary>Has the receiver record that the script has pushed one directory, or the whole list.</summary>
-    private async Task<ImmutableArray<ControlAnswer>> EndListAsync(
-        SyncRequest request,
+    /// <summary>Asks the receiver. Scripts of feature level 5 do that again for each directory, and run rsync
+    /// themselves under the lock files of the answer.</summary>
+    private async Task<SyncGrant> BeginAsync(
+        ClusterState state,
+        ReplicatedFiles files,
+        ScriptRequest script,
+        ListUse use,
         CancellationToken cancellationToken
     )
     {
-        var state = await _readState();
-        if (ValidateRequest(state, request, out var primary, out var backup) is { } refusal)
-            return [refusal];
-        var owner = ActiveSide.OfPair(state, primary, backup);
-        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)
-            return [Refused(whyNot)];
-        if (owner.Token.Value != request.Token)
-            return [Refused($"the push was begun under token {request.Token}, it is {owner.Token} by now")];
-        var isDirectory = request.Directory.Length > 0;
-        var question = Question(request, owner.Token, primary, backup) with
+        var (request, to) = (script.Request, script.To);
+        if (!use.IsShared && state.Directories.ContainsKey(files.Name))
+            await ReportListAsync(
+                state,
+                files,
+                "it names no directory for both nodes",
+                cancellationToken,
+                source: PushSource.Unlisted
+            );
+        if (state.Nodes.GetValueOrDefault(to)?.Status != NodeStatus.Up)
+            return script.Denial($"{to} is down");
+        var question = QuestionOf(state, files, script, use);
+        var permission = WhyRefused(state, files, to, question.IsOverwriting) is { } why
+            ? new PeerAnswer(why, "")
+            : await Links.Receiver.AskToBeginAsync(to, question, cancellationToken);
+        if (permission.WhyNot.Length > 0)
+        {
+            await ReportListAsync(state, files, use.Failure = permission.WhyNot, cancellationToken);
+            return script.Denial(permission.WhyNot);
+        }
+        var key = PushGates.KeyOf(script.Owner.Token);
+        await _gates.CloseAsync(PushGates.Pushing(script.Name), key, cancellationToken);
+        return script.Grant with
+        {
+            PeerLock = permission.Lock,
+            OwnLock = _gates.OpenOwn(script.Name, key),
+            Aside = permission.Aside,
+            AsideRoom = permission.Room,
+            IsOneFilesystem = permission.IsOneFilesystem,
+        };
+    }
+
+    private async Task<ScriptPushed> PushForAsync(
+        ClusterState state,
+        ReplicatedFiles files,
+        ScriptRequest script,
+        ListUse use,
+        string user,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            script.OrderOf(files, PushRule.EpochOf(state, files.Name, script.To), user, use.Revision, ListTimeout)
+            is not { } order
+        )
+            return new(null, "the request names no directory");
+        (use.Orders[order.Place.Directory], use.Named[order.Place.Directory]) = (order, true);
+        if (_handovers.GetValueOrDefault(files.Name) is { HasStopped: true } handover && handover.Token == order.Token)
+            order = order with { Kind = PushKind.Last, Limit = files.Handover };
+        var result = await PushAsync(state, files, order, cancellationToken);
+        if (result is { Outcome: not PushOutcome.Complete, Source: not PushSource.Empty })
+            use.Failure = result.Detail;
+        return new(
+            result.Rsync?.ExitCode,
+            result.Rsync?.Output ?? result.Detail,
+            result.Aside,
+            result.Source == PushSource.Empty
+        );
+    }
+
+    /// <summary>Has the receiver record that the whole list is complete, or one directory of an older script.</summary>
+    private async Task<ControlAnswer> EndAsync(
+        ClusterState state,
+        ReplicatedFiles files,
+        ScriptRequest script,
+        ListUse use,
+        CancellationToken cancellationToken
+    )
+    {
+        if (script.Request.HasFailed)
+        {
+            await ReportListAsync(state, files, Links.Scripts.WhyFailed(script.Name.Name), cancellationToken);
+            return new(Grant: script.Grant);
+        }
+        var isDirectory = script.Request.Directory.Length > 0;
+        if (!isDirectory && use is { Revision.Length: > 0, Named.IsEmpty: true })
+            return ScriptRequest.Refused("the script has pushed no directory; its files are of different releases");
+        var question = QuestionOf(state, files, script, use) with
         {
             IsDone = !isDirectory,
             IsDirectoryDone = isDirectory,
         };
-        var recorded = await _receiver!.AskAsync(_self == primary ? backup : primary, question, cancellationToken);
+        var recorded = await Links.Receiver.AskAsync(script.To, question, cancellationToken);
         if (recorded.WhyNot.Length > 0)
-            return [Refused(recorded.WhyNot)];
-        var place = new CopyPlace(new CopyName(request.Name, IsList: true), request.Directory);
+            return ScriptRequest.Refused(recorded.WhyNot);
         if (isDirectory)
-            BestEffort.Do(() => _history.Records.Change(place, record => record.Pushed()));
-        else
+            return new(Grant: script.Grant with { Aside = recorded.Aside });
+        // A list is a script, so it can leave a directory out without an edit. People may then change it on any node.
+        foreach (
+            var copy in _history.Records.All(script.Name).Where(copy => !use.Named.TryRemove(copy.Directory, out _))
+        )
         {
-            _changedLists.EndRun(place.Name);
-            await ReportCaughtUpAsync(state, request.Name, new NodePair(primary, backup), cancellationToken);
+            copy.ChangeLine(_ => null);
+            use.Orders.TryRemove(copy.Directory, out _);
         }
-        var localRole = _self == primary ? "primary" : "backup";
-        return
-        [
-            new ControlAnswer(
-                Grant: new SyncGrant(localRole, localRole, true, "", owner.Token.Value, Aside: recorded.Aside)
-            ),
-        ];
-
-        static ControlAnswer Refused(string why) =>
-            ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
+        await ReportListAsync(state, files, null, cancellationToken);
+        return new(Grant: script.Grant);
     }
 
-    private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) =>
-        new(
+    private PeerQuestion QuestionOf(ClusterState state, ReplicatedFiles files, ScriptRequest script, ListUse use)
+    {
+        var (request, token) = (script.Request, script.Owner.Token);
+        var overwrites = request.Overwrite || PushRule.ClaimOf(state, files.Name, script.To) == CopyClaim.Overruled;
+        var question = new PeerQuestion(
             request.Name,
             token.Value,
-            _history.Of(new CopyName(request.Name, IsList: true)).ToString(),
+            _history.Of(script.Name).ToString(),
             IsDone: false,
-            primary.Value,
-            backup.Value,
-            request.Overwrite,
+            use.Pair.Primary.Value,
+            use.Pair.Backup.Value,
+            overwrites,
             request.SetsAside || request.Directory.Length > 0,
             request.Directory,
             request.Rules
         );
-
-    /// <summary>Validates the request, and finds its two nodes.</summary>
-    /// <returns>The refusal; null: the request is valid.</returns>
-    private ControlAnswer? ValidateRequest(
-        ClusterState state,
-        SyncRequest request,
-        out NodeId primary,
-        out NodeId backup
-    )
-    {
-        (primary, backup) = (default, default);
-        if (!ReplicationDefinition.IsName(request.Name))
-            return ControlAnswer.Refused(
-                $"'{request.Name}' is not the name of a list",
-                "use letters, digits, . _ and -",
-                UsageCode
-            );
-        if (request.Directory.Length > 0 && !ReplicationDefinition.IsDirectory(request.Directory))
-        {
-            return ControlAnswer.Refused(
-                $"'{request.Directory}' is not a directory to replicate",
-                "name an absolute path below /, without .. and quotes",
-                UsageCode
-            );
-        }
-        if (state.Definition is not { } definition)
-            return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
-        if (FindNode(definition, request.Primary) is not { } first)
-            return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
-        if (FindNode(definition, request.Backup) is not { } second)
-            return Unknown(request.Backup, "BACKUP_FILESYSTEMS_IP");
-        (primary, backup) = (first.Id, second.Id);
-        if (first == second)
-            return ControlAnswer.Refused(
-                $"primary and backup are both {first.Id}",
-                "correct my_cluster_info.sh",
-                UsageCode
-            );
-        return first.Id == _self || second.Id == _self
-            ? null
-            : ControlAnswer.Refused(
-                $"{_self} is neither {first.Id} nor {second.Id}",
-                "run it on one of the two",
-                UsageCode
-            );
-
-        static ControlAnswer Unknown(string name, string variable) =>
-            ControlAnswer.Refused(
-                $"{variable} is '{name}', which is not a node of this cluster",
-                $"set {variable[..^2]}KEEPALIVE_IP in my_cluster_info.sh to the keep_alive_ip, "
-                    + "hostname or nodename of that node",
-                UsageCode
-            );
+        if (request.Directory.Length == 0)
+            return question;
+        var place = new CopyPlace(script.Name, request.Directory, request.Rules);
+        var line = _history.Records.Of(place).Own(token, _history.Records.FactsOf(place), use.Revision, false);
+        use.Named[request.Directory] = true;
+        return question with { Versions = line.Versions, User = request.User, IsNewList = request.NewList };
     }
-
-    private static NodeDefinition? FindNode(ClusterDefinition definition, string name) =>
-        definition.Nodes.FirstOrDefault(n =>
-            n.Id.Value == name || n.Hostname == name || n.KeepAliveAddresses.Contains(name)
-        );
 }

@@ -1,49 +1,49 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Directories.Sending;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>Hooks for the start and the planned stop of a resource that has replicated directories (rows of
-/// <c>[CM_REPLICATION]</c> that follow it). Before the start, incoming rsync runs (pushes) end, so that they cannot
-/// overwrite new writes. After the stop, a last push gives the next owner the newest files. The fencing token
-/// identifies one ownership.</content>
+/// <content>The start and the orderly stop of resources that may write to replicated directories. Before the start,
+/// incoming pushes end. A planned move pushes while the resources still run, and once more when all have stopped.
+/// </content>
 internal sealed partial class Replicator
 {
     /// <summary>How long a move waits beyond <c>handover</c>, so that the log can record a push that timed out.
     /// </summary>
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Prepares the start of a resource: ends all incoming pushes of its directories, and records on disk that
-    /// this node now writes to them.</summary>
-    /// <returns>Why the resource may not start; null: it may.</returns>
+    private readonly ConcurrentDictionary<string, Handover> _handovers = new(StringComparer.Ordinal);
+
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        if (_receiver is not { Lists.IsEmpty: false } && !_replicatedResources.Contains(request.Resource.Id))
-            return null;
-        var state = await _readState();
-        foreach (var (list, pair) in _receiver!.Lists)
+        var (state, all) = await WrittenByAsync(request);
+        foreach (var files in all)
         {
-            var slots = ActiveSide.SlotsOfPair(state, pair.Primary, pair.Backup);
-            if (slots.Exists(slot => slot.Id.Resource == request.Resource.Id && slot.Phase == SlotPhase.Assigned))
-                BestEffort.Do(() => _history.CheckBeforeStart(list));
-        }
-        foreach (var row in Rows(state, request))
-        {
-            var name = new CopyName(row.Name, IsList: false);
+            var name = CopyName.Of(files);
             try
             {
                 if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken))
-                    return $"a push of {row.Name} to this node does not end";
-                _history.Records.NoteMissing(name);
-                if (request.Token != LogIndex.None)
-                    _history.Writing(name, request.Token);
+                    return $"a push of {files.Name} to this node does not end";
+                foreach (var copy in _history.Records.All(name))
+                {
+                    copy.Look();
+                    copy.ChangeLine(line => line.Starting(TimeProvider.System.GetUtcNow().UtcTicks));
+                }
+                // A list gets its token when all its resources run.
+                if (files.Row is not null && state.Slots[files.Slot.Id].IsPlacedOn(_self))
+                    _history.Writing(name, files.Slot.Token);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                return $"this node cannot record that it writes to {row.Directory} from now on: {e.Message}";
+                return $"this node cannot record that it writes to {files.Name} from now on: {e.Message}";
             }
             catch (OperationCanceledException)
             {
@@ -53,43 +53,170 @@ internal sealed partial class Replicator
         return null;
     }
 
-    /// <summary>Pushes a stopped resource's directories once more before a planned move, while the lease lasts. A
-    /// failed push does not hold up the move: if pushes of the next owner would lose changes, they are
-    /// refused.</summary>
-    public async Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken)
+    public async Task BeforeStopAsync(ActionRequest request, CancellationToken cancellationToken) =>
+        await Task.WhenAll(
+            (await HandoversAsync(request)).Select(async handover =>
+            {
+                await handover.EarlyAsync(() => PushEarlyAsync(handover, cancellationToken));
+                if (request.Resource is FilesystemDefinition filesystem && MayBeOn(filesystem, handover.Files.Row))
+                    await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
+            })
+        );
+
+    public async Task<ImmutableArray<ResourceId>?> AfterStopAsync(
+        ActionRequest request,
+        CancellationToken cancellationToken
+    )
     {
-        // A stop with a limit is a release: there is no time for a push, and the right to push ends soon.
-        if (request.Limit is not null || (_lists.IsEmpty && !_replicatedResources.Contains(request.Resource.Id)))
-            return;
-        var state = await _readState();
-        foreach (var row in Rows(state, request).Where(r => r.Handover > TimeSpan.Zero))
-        {
-            var owner = ActiveSide.OfResource(state, row.Follows);
-            if (
-                owner.Token != request.Token
-                || !IsRevoked(state, row.Follows)
-                || PushRule.WhyNotPush(owner, _self, LeaseLeft) is not null
-            )
-                continue;
-            // Without this record, the next push to this node sets files aside.
-            BestEffort.Do(() => _history.Records.Stopping(CopyPlace.Of(row), owner.Token));
-            using var timeout = new CancellationTokenSource(row.Handover + ReportTimeout, _time);
-            using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-            await PushToAllAsync(
-                state,
-                row,
-                owner.Token,
-                new PushOptions(Limit: row.Handover, IsHandover: true),
-                timeLimit.Token
-            );
-        }
-        await HandOverListsAsync(state, request.Resource.Id, cancellationToken);
+        var awaited = await Task.WhenAll(
+            (await HandoversAsync(request)).Select(async handover =>
+            {
+                var others = handover.Stopped(request.Resource.Id, request.Leaving);
+                if (others.Length == 0)
+                    await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
+                return others;
+            })
+        );
+        return awaited.Length == 0 ? null : [.. awaited.SelectMany(others => others)];
     }
 
-    private static IEnumerable<ReplicationDefinition> Rows(ClusterState state, ActionRequest request) =>
-        (state.Definition?.Replications ?? []).Where(r => r.Follows == request.Resource.Id);
+    private static bool MayBeOn(FilesystemDefinition filesystem, ReplicationDefinition? row)
+    {
+        if (row is null || row.Follows == filesystem.Id)
+            return true;
+        var (point, directory) = (FileFacts.RealPath(filesystem.Target) + '/', FileFacts.RealPath(row.Directory) + '/');
+        return directory.StartsWith(point, StringComparison.Ordinal)
+            || point.StartsWith(directory, StringComparison.Ordinal);
+    }
 
-    /// <summary>Whether the cluster log has ordered the resource's owner to stop it and give it up.</summary>
-    private static bool IsRevoked(ClusterState state, ResourceId resource) =>
-        state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Revoked);
+    private async Task<(ClusterState State, List<ReplicatedFiles> All)> WrittenByAsync(ActionRequest request)
+    {
+        if (!_members.Contains(request.Resource.Id) && !HasLists)
+            return (ClusterState.Empty, []);
+        var state = await Links.ReadState();
+        return (state, [.. FilesOf(state).Where(files => files.Members.Any(m => m.Resource == request.Resource.Id))]);
+    }
+
+    /// <summary>The rows and lists that this node gives up in order with the resource. A stop with a limit is a
+    /// release: there is no time for a push, and the right to push ends soon.</summary>
+    private async Task<List<Handover>> HandoversAsync(ActionRequest request)
+    {
+        var (state, all) = request.Limit is null ? await WrittenByAsync(request) : (ClusterState.Empty, []);
+        return
+        [
+            .. from files in all
+            where files.Handover > TimeSpan.Zero && WhyNotPush(state, files) is null
+            where state.Slots.GetValueOrDefault(request.Slot)?.Phase == SlotPhase.Revoked
+            where files.Row is null || files.Slot.Phase == SlotPhase.Revoked
+            let begun = new Handover(state, files, files.OwnerIn(state).Token)
+            select _handovers.AddOrUpdate(files.Name, begun, (_, known) => known.Token == begun.Token ? known : begun),
+        ];
+    }
+
+    /// <summary>A node that is behind does not hold up a move to another one.</summary>
+    private ImmutableArray<NodeId> TargetsOf(ClusterState state, ReplicatedFiles files)
+    {
+        var (all, known) = (PushRule.Targets(state, files, _self), state.Directories.GetValueOrDefault(files.Name));
+        var current = all.RemoveAll(to => to != files.Slot.MoveTarget && known?.On(to).IsBehind == true);
+        return current.IsEmpty ? all : current;
+    }
+
+    /// <summary>After a failure, clients may not be served, so only the last push is made.</summary>
+    private async Task PushEarlyAsync(Handover handover, CancellationToken cancellationToken)
+    {
+        var (state, files, name) = (handover.State, handover.Files, CopyName.Of(handover.Files));
+        var isPlanned =
+            files.Members.Any(member => state.Slots.GetValueOrDefault(member)?.MoveTarget is not null)
+            || state.Nodes[_self].Standby is StandbyKind.Operator or StandbyKind.Shutdown
+            || (
+                files.Slot.Id.Home != _self && state.Nodes[_self] is { Standby: StandbyKind.None, Unfit.IsEmpty: true }
+            );
+        var targets = isPlanned ? TargetsOf(state, files) : [];
+        EndPushes(push => push.Name == name && !targets.Contains(push.To));
+        await Task.WhenAll(
+            targets.Select(async to =>
+            {
+                var began = MonotonicClock.Now;
+                var orders = files.Row is null ? UseOf(files)?.Orders.Values ?? [] : [OrderOf(state, files, to)];
+                foreach (var order in orders.Where(o => o.Token == handover.Token && o.Job.TakesNames && IsListed(o)))
+                {
+                    var early = order with { Kind = PushKind.Early, Limit = handover.Left(to), IsOverwriting = false };
+                    _ = await PushAsync(state, files, early, cancellationToken);
+                    handover.Spent[to] = MonotonicClock.Now - began;
+                }
+            })
+        );
+
+        // The last run of the script may be from before an edit.
+        bool IsListed(PushOrder order) => order.Script is null || order.Script.Revision == UseOf(files)?.Revision;
+    }
+
+    /// <summary>A failed push does not hold up the stop. The log decides where the resources start.</summary>
+    private async Task PushLastAsync(Handover handover, CancellationToken cancellationToken)
+    {
+        var (state, files) = (await Links.ReadState(), handover.Files);
+        using var timeout = new CancellationTokenSource(files.Handover + ReportTimeout, _time);
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        await Task.WhenAll(
+            TargetsOf(state, files)
+                .Select(to =>
+                    files.Row is null
+                        ? RunScriptAsync(state, files, to, handover.Left(to), limited.Token)
+                        : PushAsync(
+                            state,
+                            files,
+                            OrderOf(state, files, to) with
+                            {
+                                Kind = PushKind.Last,
+                                Limit = handover.Left(to),
+                            },
+                            limited.Token
+                        )
+                )
+        );
+    }
+
+    /// <summary>The pushes around the stop of one ownership. Each runs once, whichever member asks first.</summary>
+    private sealed class Handover(ClusterState state, ReplicatedFiles files, LogIndex token)
+    {
+        private readonly HashSet<ResourceId> _stopped = [];
+        private readonly Lock _lock = new();
+        private Task? _early;
+        private Task? _last;
+
+        public ClusterState State => state;
+
+        public ReplicatedFiles Files => files;
+
+        public LogIndex Token => token;
+
+        public bool HasStopped => _last is not null;
+
+        /// <summary>The time that the early push to each node has taken of <c>handover</c>.</summary>
+        public ConcurrentDictionary<NodeId, TimeSpan> Spent { get; } = new();
+
+        public TimeSpan Left(NodeId to) => new(Math.Max(0, (files.Handover - Spent.GetValueOrDefault(to)).Ticks));
+
+        public Task EarlyAsync(Func<Task> push)
+        {
+            lock (_lock)
+                return _early ??= Task.Run(push);
+        }
+
+        public Task LastAsync(Func<Task> push)
+        {
+            lock (_lock)
+                return _last ??= Task.Run(push);
+        }
+
+        /// <returns>The members that have not stopped yet.</returns>
+        public ResourceId[] Stopped(ResourceId resource, ImmutableArray<ResourceId> leaving)
+        {
+            lock (_lock)
+            {
+                _stopped.Add(resource);
+                return [.. files.Members.Select(member => member.Resource).Intersect(leaving).Except(_stopped)];
+            }
+        }
+    }
 }

@@ -1,24 +1,37 @@
 using System.Collections.Concurrent;
 using Drcm.Consensus;
-using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
+using Drcm.Node.Replicas.Directories.Receiving;
+using Drcm.Node.Replicas.Directories.Sending;
 using Drcm.Node.Resources.Actions;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Replicates the directories of <c>[CM_REPLICATION]</c> with rsync. Each row follows a resource, whose owner
-/// pushes the directory to the other nodes: on a schedule, before a planned move, and when an operator asks. Only one
-/// push of a row runs at a time. Each push ends with the lease, to the millisecond, and with the ownership.
-/// Thread-safe.</summary>
-/// <remarks>This gives a node recent files after a failover, without a shared disk. A row is a line of that section of
-/// cm.cfg; a list is a set of directories that a cron script pushes. The lease is the node's time-limited permission to
-/// act as an owner. The fencing token identifies one ownership.</remarks>
+/// <summary>What <see cref="Replicator"/> needs of the node loop and of the other nodes.</summary>
+/// <param name="Report">Sends the result of a push to the leader, for the log; false: it did not arrive.</param>
+/// <param name="Publish">Receives this node's copies, for its keep-alives.</param>
+internal sealed record ReplicatorLinks(
+    Func<Task<ClusterState>> ReadState,
+    Func<ReportPush, CancellationToken, Task<bool>> Report,
+    Action<ImmutableArray<CopyReport>> Publish,
+    PushReceiver Receiver,
+    Pusher Pusher,
+    ListScripts Scripts,
+    DataSafety Safety
+);
+
+/// <summary>Replicates directories with rsync: the rows of <c>[CM_REPLICATION]</c>, and the lists of the
+/// <c>sync_*.sh</c> scripts. Their owner pushes them to the other nodes on a schedule, after a change, around a planned
+/// move, and when an operator or a script asks. Each push ends with the lease, to the millisecond, and with the
+/// ownership (docs/internals/directories.md). Thread-safe.</summary>
 internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 {
     /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a
@@ -28,30 +41,31 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     /// <summary>Interval of the checks while there is nothing to replicate.</summary>
     private static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(2);
 
+    /// <summary>Interval of the checks while a change waits for its delay.</summary>
+    private static readonly TimeSpan QuickPollInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A row with a delay tells its receivers so often that they are still current. That runs no rsync.
+    /// </summary>
+    private static readonly TimeSpan StampInterval = TimeSpan.FromSeconds(10);
+
     private readonly NodeId _self;
     private readonly CopyHistory _history;
     private readonly PushGates _gates;
     private readonly ILogger _logger;
-    private readonly ConcurrentDictionary<string, PushSchedule> _schedules = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<PushLease, bool> _runningPushes = new();
+    private readonly ConcurrentDictionary<string, bool> _editedRows = new(StringComparer.Ordinal);
+    private readonly List<Task> _started = [];
     private readonly TimeProvider _time;
     private readonly ITimer _leaseTimer;
     private readonly PushMeter _meter;
-    private readonly ChangedRows _changedRows;
-    private readonly ChangedLists _changedLists;
-    private long _leaseEndTicks;
-    private volatile ImmutableSortedSet<ResourceId> _replicatedResources = ImmutableSortedSet<ResourceId>.Empty;
-    private Func<Task<ClusterState>> _readState = () => Task.FromResult(ClusterState.Empty);
-    private Func<ReportPush, CancellationToken, Task<bool>> _reportToLeader = (_, _) => Task.FromResult(false);
-    private Pusher? _pusher;
-    private PushReceiver? _receiver;
-    private ListScripts? _scripts;
+    private (string Row, string Copy)[]? _copied;
+    private ImmutableArray<CopyReport> _published = [];
+    private Task _flush = Task.CompletedTask;
+    private volatile ImmutableSortedSet<ResourceId> _members = ImmutableSortedSet<ResourceId>.Empty;
 
     public Replicator(NodeId self, CopyHistory copies, PushGates gates, TimeProvider time, ILogger<Replicator> logger)
     {
         (_self, _history, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
-        (_changedRows, _changedLists) = (new ChangedRows(copies), new ChangedLists(copies));
         _leaseTimer = time.CreateTimer(
             _ => EndPushesWithLease(),
             null,
@@ -62,73 +76,57 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     public PushResults Results { get; } = new();
 
-    private TimeSpan LeaseLeft => new TimeSpan(Interlocked.Read(ref _leaseEndTicks)) - MonotonicClock.Now;
+    /// <summary>Set before any other use. The node loop is created together with this object.</summary>
+    public ReplicatorLinks Links { private get; set; } = null!;
 
-    /// <summary>Adds the parts that need the node loop, which is created together with this object.</summary>
-    /// <param name="readState">Returns the current cluster state.</param>
-    /// <param name="reportToLeader">Sends the result of a push to the leader, for the log; false: it did not
-    /// arrive.</param>
-    public void Connect(
-        Func<Task<ClusterState>> readState,
-        Func<ReportPush, CancellationToken, Task<bool>> reportToLeader,
-        PushReceiver receiver,
-        Pusher pusher,
-        ListScripts scripts
-    ) =>
-        (_readState, _reportToLeader, _receiver, _pusher, _scripts) = (
-            readState,
-            reportToLeader,
-            receiver,
-            pusher,
-            scripts
-        );
+    private bool HasLists => !Links.Scripts.All.IsEmpty || _history.Records.Known.Any();
 
-    /// <summary>Sets the configuration in force; on the loop's thread.</summary>
-    public void Follow(LogIndex index, ClusterDefinition definition)
+    /// <summary>Sets the configuration in force; on the loop's thread, so it uses no disk.</summary>
+    /// <remarks>While cm.cfg does not replicate a file, people may write or delete it on any node. So a row that copies
+    /// other files, or to other nodes, begins a new line.</remarks>
+    public void Follow(ClusterDefinition definition)
     {
-        _changedRows.Follow(index, definition);
-        _replicatedResources = [.. definition.Replications.Select(r => r.Follows)];
-    }
-
-    /// <summary>Sets the time at which the lease, and so each push, ends; null: the lease is gone. Called on the loop's
-    /// thread.</summary>
-    public void LeaseMoved(TimeSpan? leaseEnd)
-    {
-        Interlocked.Exchange(ref _leaseEndTicks, leaseEnd?.Ticks ?? 0);
-        if (!_runningPushes.IsEmpty)
-            EndPushesWithLease();
+        (string Row, string Copy)[] now =
+        [
+            .. from row in definition.Replications
+            from node in PushRule.Holders(definition, row.Follows)
+            select (row.Name, $"{node} {row.Follows} {CopyPlace.Of(row)}"),
+        ];
+        foreach (var (row, _) in (_copied ?? now).Except(now).Concat(now.Except(_copied ?? now)))
+            _editedRows[row] = true;
+        _copied = now;
+        _members =
+        [
+            .. from slot in Topology.Of(definition).Slots.Values
+            where definition.Replications.Any(row => row.Follows == slot.Id.Resource)
+            from member in slot.Unit.Members
+            select member.Id.Resource,
+        ];
     }
 
     /// <summary>Starts scheduled pushes until the daemon ends, which also ends running pushes.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var startedPushes = new List<Task>();
         try
         {
-            while (true)
+            for (var isUrgent = false; ; )
             {
-                await CommonPause.EndAsync(IsIdle() ? IdlePollInterval : PollInterval, cancellationToken);
-                _changedRows.EndRuns();
-                if (IsIdle())
-                    continue;
-                var state = await _readState().WaitAsync(cancellationToken);
-                // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all
-                // pushes.
-                var ended = startedPushes.FindAll(t => t.IsCompleted);
-                startedPushes.RemoveAll(ended.Contains);
-                await Task.WhenAll(ended);
-                foreach (var row in state.Definition?.Replications ?? [])
-                    StartOrEndPushes(state, row, startedPushes, cancellationToken);
-                await CheckListsAsync(state, cancellationToken);
-                await CatchUpListsAsync(state, startedPushes, cancellationToken);
+                await (
+                    isUrgent
+                        ? Task.Delay(QuickPollInterval, TimeProvider.System, cancellationToken)
+                        : CommonPause.EndAsync(IsIdle() ? IdlePollInterval : PollInterval, cancellationToken)
+                );
+                EndEditedLines();
+                isUrgent = !IsIdle() && await LookAsync(cancellationToken);
             }
         }
         finally
         {
-            await Task.WhenAll(startedPushes);
+            await Task.WhenAll(_started);
+            Links.Pusher.Retain((_, _) => false);
         }
 
-        bool IsIdle() => _replicatedResources.IsEmpty && _lists.IsEmpty && startedPushes.Count == 0;
+        bool IsIdle() => _members.IsEmpty && !HasLists && _started.Count == 0;
     }
 
     public void Dispose()
@@ -137,207 +135,102 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         _meter.Dispose();
     }
 
-    /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer
-    /// run.</summary>
-    private void StartOrEndPushes(
+    /// <returns>True: a change waits for its delay.</returns>
+    private async Task<bool> LookAsync(CancellationToken cancellationToken)
+    {
+        var state = await Links.ReadState().WaitAsync(cancellationToken);
+        // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all pushes.
+        var ended = _started.FindAll(task => task.IsCompleted);
+        _started.RemoveAll(ended.Contains);
+        await Task.WhenAll(ended);
+        var (all, isUrgent) = (FilesOf(state).ToList(), false);
+        var owned = all.Where(files => files.OwnerIn(state).Node == _self)
+            .ToDictionary(CopyName.Of, files => files.OwnerIn(state).Token);
+        EndPushes(push => owned.GetValueOrDefault(push.Name) != push.Token);
+        Links.Pusher.Retain((name, token) => owned.GetValueOrDefault(name) == token);
+        foreach (var files in all)
+        {
+            var name = CopyName.Of(files);
+            if (owned.TryGetValue(name, out var token) && !TryRecordOwnership(name, token))
+                continue;
+            if (files.Row is { } row)
+                isUrgent |= StartPushes(state, files, row, cancellationToken);
+            else
+                await CheckListAsync(state, files, cancellationToken);
+        }
+        PublishStamps(all);
+        return isUrgent;
+    }
+
+    /// <returns>True: a change waits for its delay.</returns>
+    private bool StartPushes(
         ClusterState state,
+        ReplicatedFiles files,
         ReplicationDefinition row,
-        List<Task> startedPushes,
         CancellationToken cancellationToken
     )
     {
-        var owner = ActiveSide.OfResource(state, row.Follows);
-        if (owner.Node == _self && !TryRecordOwnership(new CopyName(row.Name, IsList: false), owner.Token))
-            return;
-        foreach (
-            var push in _runningPushes.Keys.Where(p =>
-                p.Row == row.Name && (owner.Node != _self || owner.Token != p.Token)
+        var (place, now, isUrgent) = (CopyPlace.Of(row), MonotonicClock.Now, false);
+        var mayPush = files.Slot.Phase == SlotPhase.Started && WhyNotPush(state, files) is null;
+        var (targets, hasDelay) = (mayPush ? PushRule.Targets(state, files, _self) : [], row.Delay > TimeSpan.Zero);
+        // No push looks at the directory now, and an administrator may empty it.
+        if (targets.IsEmpty && !(mayPush && hasDelay))
+            BestEffort.Do(() => _history.Records.Of(place).Look());
+        foreach (var to in targets)
+        {
+            var (schedule, feed) = (ScheduleOf(place.Name, to), hasDelay ? Links.Pusher.FeedOf(place, to) : null);
+            var interval =
+                feed?.IsDue(row, now) == true ? row.Delay
+                : hasDelay ? StampInterval
+                : row.Every;
+            isUrgent |= feed?.Changes is { ChangedAt: not null, OverflowedAt: null } && !schedule.HasFailed;
+            if (schedule.Busy.CurrentCount == 0)
+                continue;
+            if (schedule.IsDue(interval, row.Every, files.Slot.Token, PushRule.EpochOf(state, row.Name, to)))
+                _started.Add(PushAsync(state, files, OrderOf(state, files, to), cancellationToken));
+            else if (
+                feed is { Scan.IsCompleted: true, Scanned: not null, Changes.OverflowedAt: null }
+                && feed.NeedsScan(row, now)
             )
-        )
-            push.End();
-        var schedule = _schedules.GetOrAdd(row.Name, _ => new PushSchedule());
-        if (!IsStarted(state, row.Follows))
-        {
-            // No push checks the directory while the resource is not started, and an administrator may empty it then.
-            BestEffort.Do(() => _history.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
-            return;
+                _started.Add(feed.Scan = ScanAsync(OrderOf(state, files, to), feed, cancellationToken));
         }
-        if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is not null)
-            return;
-        // A push of this row still runs.
-        if (schedule.Busy.CurrentCount == 0)
-            return;
-        var targets = PushRule
-            .Targets(state, row.Follows, _self)
-            .Where(t => schedule.IsDue(row, t, owner.Token, PushRule.EpochOf(state, row.Name, t)))
-            .ToList();
-        // A round without targets still notices an empty directory, for the nodes that return.
-        if (targets.Count == 0 && !schedule.IsDue(row, _self, owner.Token, LogIndex.None))
-            return;
-        schedule.Begin(_self, owner.Token, LogIndex.None);
-        startedPushes.Add(PushAsync(state, row, owner.Token, targets, PushOptions.Scheduled, cancellationToken));
+        return isUrgent;
     }
 
-    private Task<IReadOnlyList<PushResult>> PushToAllAsync(
-        ClusterState state,
-        ReplicationDefinition row,
-        LogIndex token,
-        PushOptions options,
-        CancellationToken cancellationToken
-    ) => PushAsync(state, row, token, PushRule.Targets(state, row.Follows, _self), options, cancellationToken);
+    /// <summary>The rows, and the lists that the log or this node knows.</summary>
+    private IEnumerable<ReplicatedFiles> FilesOf(ClusterState state) =>
+        Links
+            .Scripts.All.Select(list => ReplicatedFiles.Of(state, ReplicatedFiles.NameOf(list.Key), list.Value.Pair))
+            .OfType<ReplicatedFiles>()
+            .Concat(ReplicatedFiles.All(state))
+            .DistinctBy(files => files.Name);
 
-    /// <returns>One result for each target.</returns>
-    private async Task<IReadOnlyList<PushResult>> PushAsync(
-        ClusterState state,
-        ReplicationDefinition row,
-        LogIndex token,
-        IEnumerable<NodeId> targets,
-        PushOptions options,
-        CancellationToken cancellationToken
-    )
+    private void PublishStamps(List<ReplicatedFiles> all)
     {
-        var schedule = _schedules.GetOrAdd(row.Name, _ => new PushSchedule());
-        var results = new List<PushResult>();
-        BestEffort.Do(() => _history.Records.NoteMissing(new CopyName(row.Name, IsList: false)));
-        await UnderLeaseAsync(row.Name, token, "", PushAllAsync, cancellationToken);
-        return results;
-
-        async Task PushAllAsync(CancellationToken ended)
-        {
-            using var timeout = new CancellationTokenSource(options.Limit ?? Timeout.InfiniteTimeSpan, _time);
-            using var limited = CancellationTokenSource.CreateLinkedTokenSource(ended, timeout.Token);
-            var turn = schedule.Busy.WaitAsync(limited.Token);
-            await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            // An earlier push may use up all the time. Each target then still gets its failure into the log.
-            if (!timeout.IsCancellationRequested)
-                await turn;
-            try
-            {
-                _changedRows.EndRuns();
-                foreach (var target in targets)
-                {
-                    var to = state.Definition!.Nodes.First(n => n.Id == target);
-                    var epoch = PushRule.EpochOf(state, row.Name, target);
-                    if (!options.IsDryRun)
-                        schedule.Begin(target, token, epoch);
-                    var claim = PushRule.ClaimOf(state, row.Name, target);
-                    var own = claim == CopyClaim.Overruled ? options with { IsOverwriting = true } : options;
-                    var result =
-                        row.WhyMisrouted(to, state.Definition) is { } why
-                            ? Refused(target, token, $"{why}; correct via with drcm config edit")
-                        : claim == CopyClaim.Held && !options.IsOverwriting ? Refused(target, token, Held(row, target))
-                        : await _pusher!.RunAsync(row, to, token, own, limited.Token);
-                    if (result.Outcome == PushOutcome.Ended && timeout.IsCancellationRequested)
-                        result = result with { Outcome = PushOutcome.Failed, Detail = OutOfTime(row) };
-                    results.Add(result);
-                    if (options.IsDryRun)
-                        continue;
-                    var needsLogEntry = Results.Add(row, result, options, epoch);
-                    if (needsLogEntry || result.Outcome != PushOutcome.Refused)
-                        LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
-                    if (needsLogEntry && result.Warning.Length > 0)
-                        LogIncomplete(row.Name, result.Warning);
-                    var isReported =
-                        !needsLogEntry || await _reportToLeader(Report(state, row, result, options), cancellationToken);
-                    if (!isReported)
-                        Results.ForgetReported(row.Name, target);
-                    if (!isReported || result.Outcome == PushOutcome.Refused)
-                        schedule.RetrySoon(target);
-                    else
-                        schedule.End(target, hasFailed: result.Outcome == PushOutcome.Failed);
-                }
-            }
-            finally
-            {
-                if (turn.IsCompletedSuccessfully)
-                    schedule.Busy.Release();
-            }
-        }
+        ImmutableArray<CopyReport> reports =
+        [
+            .. all.Select(files => BestEffort.Read(() => _history.Records.ReportOf(files), null)).OfType<CopyReport>(),
+        ];
+        if (!reports.SequenceEqual(_published))
+            Links.Publish(_published = reports);
+        if (_flush.IsCompleted && _history.Records.Known.Where(copy => copy.NeedsFlush).ToList() is [_, ..] due)
+            _flush = Task.Run(() => due.ForEach(copy => BestEffort.Do(copy.Flush)));
     }
 
-    /// <summary>Runs a push that is cancelled when the lease, or the ownership under the token, ends.</summary>
-    private async Task UnderLeaseAsync(
-        string name,
-        LogIndex token,
-        string to,
-        Func<CancellationToken, Task> push,
-        CancellationToken cancellationToken
-    )
+    /// <summary>After a failure, the next call tries again.</summary>
+    private void EndEditedLines()
     {
-        using var lease = new PushLease(name, token, cancellationToken);
-        _runningPushes[lease] = true;
-        EndPushesWithLease();
-        try
+        foreach (var entry in _editedRows)
         {
-            await push(lease.Ended);
+            if (BestEffort.Do(() => _history.Records.All(new(entry.Key, IsList: false)).ToList().ForEach(End)))
+                _editedRows.TryRemove(entry);
         }
-        catch (OperationCanceledException)
-        {
-            LogPushed(name, to, StatusReport.Word(PushOutcome.Ended), "before it began");
-        }
-        finally
-        {
-            _runningPushes.TryRemove(lease, out _);
-        }
+
+        static void End(LocalCopy copy) => copy.ChangeLine(_ => null);
     }
-
-    private ReportPush Report(ClusterState state, ReplicationDefinition row, PushResult result, PushOptions options)
-    {
-        var slot = state.Slots.Keys.First(s => s.Resource == row.Follows);
-        var detail = options.IsHandover ? $"last push before the handover: {result.Detail}" : result.Detail;
-        return new ReportPush(
-            row.Name,
-            slot,
-            result.Token,
-            _self,
-            result.To,
-            result.Outcome == PushOutcome.Complete,
-            detail,
-            options.IsHandover,
-            result.Source
-        );
-    }
-
-    private PushResult Refused(NodeId to, LogIndex token, string why) =>
-        new(to, token, PushOutcome.Refused, why, _time.GetUtcNow()) { EndedAt = MonotonicClock.Now };
-
-    private string Held(ReplicationDefinition row, NodeId to) =>
-        $"{to} has changes that {_self} lacks; compare the two copies, then overwrite that one with "
-        + new CopyName(row.Name, IsList: false).Overwriting;
-
-    private static string OutOfTime(ReplicationDefinition row) =>
-        $"it was not complete after {row.Handover.TotalSeconds:0} s; raise handover in [CM_REPLICATION]";
 
     private bool TryRecordOwnership(CopyName name, LogIndex token) =>
         BestEffort.Do(() => _history.Writing(name, token), why => LogNotNoted(name.Name, why));
-
-    private void EndPushesWithLease()
-    {
-        var left = LeaseLeft;
-        if (left > TimeSpan.Zero)
-        {
-            _leaseTimer.Change(left, Timeout.InfiniteTimeSpan);
-            return;
-        }
-        foreach (var push in _runningPushes.Keys)
-            push.End();
-    }
-
-    private static bool IsStarted(ClusterState state, ResourceId resource) =>
-        state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Started);
-
-    [LoggerMessage(
-        2802,
-        LogLevel.Warning,
-        "sync_{List}.sh failed before the move, so the other node lacks the newest changes: {Why}"
-    )]
-    private partial void LogNotHandedOver(string list, string why);
-
-    [LoggerMessage(2803, LogLevel.Warning, "push of {Name}: {Warning}")]
-    private partial void LogIncomplete(string name, string warning);
-
-    [LoggerMessage(2800, LogLevel.Information, "push of {Name} to {To}: {Outcome}: {Detail}")]
-    private partial void LogPushed(string name, string to, string outcome, string detail);
 
     [LoggerMessage(2801, LogLevel.Error, "this node cannot record that it owns {Name}, so it is not pushed: {Why}")]
     private partial void LogNotNoted(string name, string why);

@@ -17,26 +17,26 @@ internal sealed partial class ActionExecutor
     /// <summary>Timeout of a status call, for example after a failed stop.</summary>
     private static readonly TimeSpan StatusLimit = TimeSpan.FromSeconds(5);
 
-    /// <param name="killed">Cancels only the last push of replicated directories, not the stop.</param>
+    /// <param name="killed">Cancels only the pushes of replicated directories, not the stop.</param>
     private async Task<ActionResult> StopAsync(
         ActionRequest request,
         CancellationToken killed,
         CancellationToken cancellationToken
     )
     {
-        // Directories that follow a file system are pushed while it is still mounted; all others after the resource has
-        // stopped.
-        var isBefore = request.Resource is FilesystemDefinition;
-        if (isBefore && Replicated is not null)
-            await Replicated.HandOverAsync(request, killed);
+        if (Replicated is not null)
+            await Replicated.BeforeStopAsync(request, killed);
         var result = await StopAsync(request, cancellationToken);
-        if (isBefore || Replicated is null || result.Outcome != ActionOutcome.Succeeded)
+        if (Replicated is null || result.Outcome != ActionOutcome.Succeeded)
             return result;
-        var (stoppedAt, push) = (TimeProvider.System.GetUtcNow(), Replicated.HandOverAsync(request, killed));
-        if (!push.IsCompleted)
-            result = result with { StoppedAt = stoppedAt };
-        await push;
-        return result;
+        var stoppedAt = TimeProvider.System.GetUtcNow();
+        return await Replicated.AfterStopAsync(request, killed) is { } awaited
+            ? result with
+            {
+                StoppedAt = stoppedAt,
+                Awaited = awaited,
+            }
+            : result;
     }
 
     private async Task<ActionResult> StopAsync(ActionRequest request, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Actions;
@@ -9,7 +10,10 @@ internal interface IReplicatedDirectories
     /// <returns>Why the resource may not start; null: it may.</returns>
     Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Pushes the directories one last time while the lease lasts. A failure does not delay the
-    /// stop.</summary>
-    Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken);
+    /// <summary>Pushes while the resource still runs. Before an unmount, that includes the last push.</summary>
+    Task BeforeStopAsync(ActionRequest request, CancellationToken cancellationToken);
+
+    /// <summary>Makes the last push, if all that may write have stopped. A failure does not fail the stop.</summary>
+    /// <returns>As <see cref="ActionResult.Awaited"/>; null: nothing is handed over.</returns>
+    Task<ImmutableArray<ResourceId>?> AfterStopAsync(ActionRequest request, CancellationToken cancellationToken);
 }

@@ -80,16 +80,22 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
             return $"{setup.File} cannot be written: {e.Message}";
         }
         _created = run;
-        safety.Confirmed(DiskSource.NameOf(setup.Name), DiskOf(setup), order.By ?? "an operator");
+        var permit = safety.Confirmed(DiskSource.NameOf(setup.Name), DiskOf(setup), order.By ?? "an operator");
         if (!IsFirst(setup))
             _ = StayBehindAsync(run, setup);
-        return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken)
+        return await OverwriteAsync(setup, permit, cancellationToken)
             ?? await DoAsync(["drbdadm", "up", setup.Name], cancellationToken)
             ?? (
                 Directory.Exists("/run/systemd/system")
                     ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken)
                     : null
             );
+    }
+
+    private async Task<string?> OverwriteAsync(DrbdSetup setup, Permit permit, CancellationToken cancellationToken)
+    {
+        permit.Require(DiskOf(setup));
+        return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken);
     }
 
     /// <returns>Why it failed; null: it did not.</returns>

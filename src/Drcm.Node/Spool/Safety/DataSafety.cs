@@ -7,9 +7,9 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Spool.Safety;
 
-/// <summary>The one rule for a site's data. Before drcm replaces, rewinds or deletes any, it calls
-/// <see cref="Verified"/>, <see cref="Confirmed"/>, <see cref="SetAside"/> or <see cref="Retire"/>. Each call leads to
-/// an event. Thread-safe.</summary>
+/// <summary>The one rule for a site's data. Code that replaces or rewinds any needs a <see cref="Permit"/>: they are
+/// <see cref="Verified"/> to be elsewhere, a person has <see cref="Confirmed"/> it, or they are <see cref="SetAside"/>.
+/// Each of these leads to an event. Thread-safe.</summary>
 internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
 {
     public const string FileName = "set-aside";
@@ -64,14 +64,18 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
     /// <summary>Records that data may be destroyed, because drcm has shown that they are elsewhere, too.</summary>
     /// <param name="subject">Whose data they are: <c>postgres:shop</c>, or the name of a replicated directory.</param>
     /// <param name="evidence">A clause: <c>n2 has every acknowledged commit</c>.</param>
-    public void Verified(string subject, string path, string evidence) =>
+    public Permit Verified(string subject, string path, string evidence) =>
         Tell(new(subject, path, ReplacementGround.Verified, evidence), evidence);
 
     /// <summary>Records that data may be destroyed, because a person has confirmed a question that named the loss.
     /// </summary>
     /// <param name="who">As <c>operator root</c>.</param>
-    public void Confirmed(string subject, string path, string who) =>
+    public Permit Confirmed(string subject, string path, string who) =>
         Tell(new(subject, path, ReplacementGround.Confirmed, who), $"confirmed by {who}");
+
+    /// <summary>For a step that destroys nothing new, and so has no event: there are no data, an earlier call has dealt
+    /// with them, or the step itself sets them aside.</summary>
+    public static Permit Covered(string path) => new Issued(path);
 
     /// <summary>Records a file or folder that stays until an operator removes it. An empty folder is not reported.
     /// A second call has the size measured again.</summary>
@@ -140,10 +144,16 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
             Adopt(item);
     }
 
-    private void Tell(ReplacedPath replaced, string why)
+    private Issued Tell(ReplacedPath replaced, string why)
     {
         Notice($"{replaced.Subject}: the data in {replaced.Path} are replaced: {why}");
         if (Untold.Count < UntoldMax)
             Untold.Enqueue(replaced);
+        return new(replaced.Path);
+    }
+
+    private sealed class Issued(string path) : Permit
+    {
+        public override string Path => path;
     }
 }

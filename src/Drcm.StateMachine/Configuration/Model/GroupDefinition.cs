@@ -10,7 +10,7 @@ public sealed record GroupDefinition(string Nickname, ImmutableArray<ResourceId>
     /// <summary>Columns of a row.</summary>
     public const string Form = "nickname, members in start order (filesystem:data, ip:web, …)";
 
-    private const string Prefix = "group:";
+    internal const string Prefix = "group:";
 
     /// <summary>The name in commands and messages.</summary>
     public string Name => Prefix + Nickname;

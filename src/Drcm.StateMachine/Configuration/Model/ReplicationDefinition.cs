@@ -21,6 +21,10 @@ public sealed record ReplicationDefinition
     /// <summary>The resource whose owner pushes the directory. It is exclusive and has one home node.</summary>
     public required ResourceId Follows { get; init; }
 
+    /// <summary>The row names the group of <see cref="Follows"/>, with this nickname; empty: it names the resource.
+    /// </summary>
+    public string Group { get; init; } = "";
+
     /// <summary>Absolute path, the same on every node.</summary>
     public required string Directory { get; init; }
 
@@ -28,6 +32,9 @@ public sealed record ReplicationDefinition
 
     /// <summary>Time from the beginning of one push to the beginning of the next (<c>every</c>).</summary>
     public TimeSpan Every { get; init; }
+
+    /// <summary>Time from a change to its push (<c>delay</c>); zero: changes wait for <see cref="Every"/>.</summary>
+    public TimeSpan Delay { get; init; }
 
     /// <summary>Longest time for a push. A push that takes longer is ended (<c>timeout</c>).</summary>
     public TimeSpan Timeout { get; init; }
@@ -108,11 +115,22 @@ public sealed record ReplicationDefinition
     internal IEnumerable<string> Values =>
         [
             Name,
-            Follows.ToString(),
+            Group.Length > 0 ? GroupDefinition.Prefix + Group : Follows.ToString(),
             Directory,
             Mode == ReplicationMode.Mirror ? "mirror" : "copy",
             .. ReplicationKeys.All.Pieces(this),
         ];
+
+    /// <summary>The row with the member that stands for its group: the first exclusive address, or else the first
+    /// exclusive member. It stays unchanged if there is none.</summary>
+    internal ReplicationDefinition In(ClusterDefinition cluster) =>
+        cluster
+            .Groups.Where(group => group.Nickname == Group)
+            .SelectMany(group => group.Members)
+            .Where(member => cluster.Resources.Any(r => r.Id == member && r.IsExclusive))
+            .OrderBy(member => member.Kind != ResourceKind.Ip)
+            .Select(member => this with { Follows = member })
+            .FirstOrDefault(this);
 
     /// <summary>True if the text is a valid name for a row, or for a list of the scripts.</summary>
     public static bool IsName(string text) =>

@@ -38,16 +38,17 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             );
             return;
         }
-        var options = Options(values);
+        var (options, followed) = (Options(values), ResourceRows.NameIn(values[1].Text));
         var row = ReplicationKeys.All.Read(
             options,
             new ReplicationDefinition
             {
                 Name = values[0].Text,
-                Follows = ResourceId.TryParse(ResourceRows.NameIn(values[1].Text), out var follows) ? follows : default,
+                Follows = ResourceId.TryParse(followed, out var follows) ? follows : default,
+                Group = GroupDefinition.NicknameIn(followed) ?? "",
                 Directory = values[2].Text.Length > 1 ? values[2].Text.TrimEnd('/') : values[2].Text,
                 Mode = TypedValues.IsOneOf(values[3].Text, "mirror") ? ReplicationMode.Mirror : ReplicationMode.Copy,
-            }
+            }.In(definition)
         );
         if (Fault(row, values, options) is { } fault)
         {
@@ -57,7 +58,6 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
         _rows.Add(row);
         ReportMisrouted(row, options.PositionOf("via"));
         ReportExclude(row, values, options.PositionOf("exclude"));
-        ReportEarlyLastPush(row, values[1].At);
         if (row.Exclude.Length == 0 && DatabaseIn(row.Directory) is { } database)
         {
             bag.Warn(
@@ -100,28 +100,6 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
                     ExcludeOf = row.Name,
                 }
             );
-    }
-
-    /// <summary>The last push follows the stop of the row's resource. Earlier members of its group stop after that.
-    /// </summary>
-    private void ReportEarlyLastPush(ReplicationDefinition row, SourcePosition at)
-    {
-        if (row.Handover == TimeSpan.Zero)
-            return;
-        var writers =
-            from @group in definition.Groups
-            from member in @group.Members
-            where member.Kind is ResourceKind.Service or ResourceKind.Application
-            where @group.IsBefore(member, row.Follows)
-            select (@group.Name, member);
-        foreach (var (name, writer) in writers.Take(1))
-        {
-            bag.Warn(
-                at,
-                $"{writer} stops after the last push of {row.Name}, so the next owner lacks its last changes",
-                $"if it writes to {row.Directory}, list {row.Follows} before it in {name}"
-            );
-        }
     }
 
     /// <summary>Judges by cm.cfg alone, so it assumes Debian's default place, and follows no link.</summary>
@@ -187,6 +165,12 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
 
     private (SourcePosition At, string What, string Remedy)? Followed(ReplicationDefinition row, CmToken at)
     {
+        if (row.Group.Length > 0 && row.Follows == default)
+            return (
+                at.At,
+                $"{Diagnostic.Shown(at.Text)} is no group with an exclusive member",
+                "name a group of [CM_GROUPS] that has an address, or one of its members"
+            );
         if (definition.Resources.FirstOrDefault(r => r.Id == row.Follows) is not { } resource)
             return (
                 at.At,

@@ -38,12 +38,15 @@ internal static class StoredRows
     {
         if (line.Values() is not [var name, var resource, var directory, var mode, .. var rest])
             throw line.Damaged("a row is too short");
+        var group = GroupDefinition.NicknameIn(resource);
         var row = new ReplicationDefinition
         {
             Name = name,
-            Follows = ResourceId.TryParse(resource, out var follows)
-                ? follows
-                : throw line.Unknown($"unknown resource {resource}"),
+            Group = group ?? "",
+            Follows =
+                ResourceId.TryParse(resource, out var follows) || group is not null
+                    ? follows
+                    : throw line.Unknown($"unknown resource {resource}"),
             Directory = directory,
             Mode = mode switch
             {

@@ -59,7 +59,7 @@ public static class StoredText
         if (server is null || nodes.Count == 0)
             throw new StoredTextException(1, "a cluster without [CM_SERVER] or [CM_NODE]");
         var rule = StoredRule.Take(server);
-        return ClusterKeys.All.ReadStored(server, ClusterKeys.Blank) with
+        var cluster = ClusterKeys.All.ReadStored(server, ClusterKeys.Blank) with
         {
             UseRule = rule,
             Nodes = nodes.ToImmutable(),
@@ -67,10 +67,10 @@ public static class StoredText
             Groups = groups,
             Rankings = rankings,
             Checks = checks,
-            Replications = replications,
             Alerts = alerts,
             ServerLines = serverLines.ToImmutable(),
         };
+        return cluster with { Replications = [.. replications.Select(row => row.In(cluster))] };
     }
 
     /// <summary>Reads a text of <see cref="CanonicalText.RenderResource"/>. The sections around the resource are there

@@ -1,6 +1,5 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Directories;
 
@@ -9,10 +8,10 @@ internal sealed class DirectoryPrediction : ReplicaPrediction
 {
     public override ImmutableArray<Command> Sent(ClusterState state, Func<NodeId, bool> isLost, ClusterState first) =>
         [
-            .. from row in state.Definition?.Replications ?? []
+            .. from row in ReplicatedFiles.All(state)
             let known = state.Directories.GetValueOrDefault(row.Name)
-            let slot = DirectoryRecords.SlotOf(state, row)
-            where known is not null && slot?.Phase == SlotPhase.Revoked && slot.Token == known.Token
+            let slot = row.Slot
+            where known is not null && slot.Phase == SlotPhase.Revoked && slot.Token == known.Token
             from node in known.Copies.Keys
             where !known.On(node).IsBehind && !known.IsCompleteOn(node) && !isLost(node) && !isLost(known.Writer)
             select new ReportPush(
@@ -28,7 +27,7 @@ internal sealed class DirectoryPrediction : ReplicaPrediction
         ];
 
     public override IEnumerable<TimeSpan> Deadlines(ClusterState state, LeaderView view) =>
-        from row in state.Definition!.Replications
+        from row in ReplicatedFiles.All(state)
         let known = state.Directories.GetValueOrDefault(row.Name)
         from node in known?.Copies.Keys ?? []
         select new OldCopies(state, view).WaitLeft(row, known!, node);

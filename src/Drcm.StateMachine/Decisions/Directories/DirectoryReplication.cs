@@ -4,15 +4,13 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Directories;
 
-/// <summary>Directories of <c>[CM_REPLICATION]</c>: the slot moves, and its owner pushes them to the others.</summary>
+/// <summary>Replicated directories: the slot moves, and its owner pushes them to the others.</summary>
 internal sealed class DirectoryReplication : Replication
 {
     protected override ReplicaPrediction Prediction { get; } = new DirectoryPrediction();
 
     public override ReplicaRules? RulesAt(ClusterState state, LeaderView view) =>
-        state.Definition!.Replications.IsEmpty && state.Slots.Values.All(slot => slot.HomeCopies.IsEmpty)
-            ? null
-            : new OldCopies(state, view);
+        state.Definition!.Replications.IsEmpty && state.Directories.IsEmpty ? null : new OldCopies(state, view);
 
     public override bool TryRun(Plan plan, Command command)
     {

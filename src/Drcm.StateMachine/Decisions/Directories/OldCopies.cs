@@ -3,6 +3,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 
@@ -12,7 +13,13 @@ namespace Drcm.StateMachine.Decisions.Directories;
 /// runs together with the resource of a row has the same limits, so that no part starts beside the old copy.</summary>
 internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRules
 {
-    private readonly SlotState[] _withHomeCopies = [.. state.Slots.Values.Where(slot => !slot.HomeCopies.IsEmpty)];
+    /// <summary>The rows and lists whose copies the log knows.</summary>
+    public ImmutableArray<(ReplicatedFiles Row, DirectoryState Known)> All { get; } =
+    [
+        .. from files in ReplicatedFiles.All(state)
+        where state.Directories.ContainsKey(files.Name)
+        select (files, state.Directories[files.Name]),
+    ];
 
     public static string Moving(string slot, string node) =>
         $"drcm resource move {ShellWords.Quoted(slot)} {ShellWords.Quoted(node)}";
@@ -30,7 +37,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         var unit = topology.Unit;
         if (unit.Members.Any(member => state.Slots.GetValueOrDefault(member.Id)?.IsPlacedOn(node) == true))
             return null;
-        foreach (var (row, known) in Of(unit))
+        foreach (var (row, known) in Of(unit, node))
         {
             var copy = known.On(node);
             var isWanted = Companions.Wanted(state, unit) == node;
@@ -62,9 +69,9 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
     public override CopyLag? LagOf(Unit unit, NodeId node)
     {
         var lags = (
-            from pair in Of(unit)
+            from pair in Of(unit, node)
             where pair.Known.On(node).IsBehind || !AwaitsLastPush(pair.Row)
-            let newer = pair.Known.Copies.Count(other => other.Value.IsNewerThan(pair.Known.On(node)))
+            let newer = pair.Known.Copies.Keys.Count(other => IsNewer(pair.Known, other, node))
             where newer > 0
             select new CopyLag(newer, $"{node} has an older copy of {pair.Row.Name}", Lack(pair.Known, node))
         ).ToList();
@@ -76,7 +83,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
     public override FailbackVerdict? HoldsFailback(Running running)
     {
         var (home, owner) = (running.Home, running.Owner);
-        if (Of(running.Unit).FirstOrDefault(pair => pair.Known.On(home).IsFailbackFutile).Row is { } failed)
+        if (Of(running.Unit, home).FirstOrDefault(pair => pair.Known.On(home).IsFailbackFutile).Row is { } failed)
         {
             var (why, command) = (Futile(failed.Name, home.Value), Moving(running.Names[0], home.Value));
             return new(Cause: null, Awaited: $"you run {command}: {why}")
@@ -84,40 +91,37 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 Explanation = $"{why}; {command} tries again",
             };
         }
-        var rows = running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id]));
-        var lists = _withHomeCopies
-            .Where(slot => slot.Id.Home == home && slot.Owner == owner)
-            .SelectMany(slot => ListCopies.Missing(state, slot));
-        if (rows.Concat(lists).FirstOrDefault() is not { } name)
+        if (running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).FirstOrDefault() is not { } name)
             return null;
-        var look = ListCopies.IsList(name) ? "journalctl -t drcm-sync" : "drcm sync status";
         return new FailbackVerdict(Cause: null, Awaited: $"{home} has a complete copy of {name}")
         {
-            Explanation = $"{home} can take it home again when it has a complete copy of {name}: {look} on {owner}",
+            Explanation =
+                $"{home} can take it home again when it has a complete copy of {name}: "
+                + $"drcm sync status on {owner}",
         };
     }
 
     public override IEnumerable<MoveRisks> RisksOfMove(Unit unit, NodeId? target) =>
-        from pair in Of(unit)
-        where target is { } node && !pair.Known.IsCompleteOn(node)
+        from pair in target is { } node ? Of(unit, node) : []
+        where !pair.Known.IsCompleteOn(target!.Value)
         where pair.Known.On(target!.Value).IsBehind || WaitLeft(pair.Row, pair.Known, target.Value) > TimeSpan.Zero
         let lack = Lack(pair.Known, target!.Value)
         let remedy = pair.Known.On(target!.Value).Claim == CopyClaim.Held
             ? $"Add --accept-loss to serve the files of {target}, and to set the others aside"
-            : $"drcm sync status on {pair.Known.Writer} says why. Repeat the command after a complete push, or add "
-                + "--accept-loss to serve the old files"
+            : $"{ReplicatedFiles.Pushing(pair.Row.Name)} on {pair.Known.Writer} says why. Repeat the command after a "
+                + "complete push, or add --accept-loss to serve the old files"
         select new MoveRisks(null, [lack]) { Loss = new(RefusalCode.NotYet, $"{lack}. {remedy}") };
 
     public override IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) =>
-        from slot in state.Definition!.Replications.Select(row => DirectoryRecords.SlotOf(state, row)).Distinct()
-        where slot?.IsPlacedOn(node) == true && !Maintenance.Covers(state, slot.Id)
-        let topology = placement.Board.SlotOf(slot!.Id)!
+        from slot in All.Select(pair => pair.Row.Slot).Distinct()
+        where slot.IsPlacedOn(node) && !Maintenance.Covers(state, slot.Id)
+        let topology = placement.Board.SlotOf(slot.Id)!
         from risks in RisksOfMove(topology.Unit, placement.Refuge(Running.With(state, topology, slot)))
         select risks;
 
     /// <summary>How much longer a node that has booted waits for the last owner, which is away. After everything was
     /// off, that one probably boots too.</summary>
-    public TimeSpan WaitLeft(ReplicationDefinition row, DirectoryState known, NodeId node) =>
+    public TimeSpan WaitLeft(ReplicatedFiles row, DirectoryState known, NodeId node) =>
         known.On(node).HasBooted
         && !HasOutlived(known, node)
         && known.IsCompleteOn(known.Writer)
@@ -139,17 +143,34 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 && !known.On(known.Writer).HasBooted;
 
     /// <summary>Other members of the unit may be free already. They must not go back to the owner meanwhile.</summary>
-    private bool AwaitsLastPush(ReplicationDefinition row) =>
-        DirectoryRecords.SlotOf(state, row)?.Phase == SlotPhase.Revoked;
+    private static bool AwaitsLastPush(ReplicatedFiles row) => row.Slot.Phase == SlotPhase.Revoked;
+
+    /// <summary>What the node says about its copy; null: nothing.</summary>
+    public CopyReport? ReportOf(DirectoryState known, NodeId node) =>
+        view.Reports.GetValueOrDefault(node)?.Report.Copies.FirstOrDefault(copy => copy.Name == known.Name);
+
+    /// <summary>The log cannot tell two copies apart that both get pushes. Their nodes can.</summary>
+    private bool IsNewer(DirectoryState known, NodeId other, NodeId node) =>
+        known.On(other).IsNewerThan(known.On(node))
+        || (
+            !known.On(node).IsNewerThan(known.On(other))
+            && !known.On(node).HasAll
+            && (ReportOf(known, other), ReportOf(known, node)) is ({ } theirs, { } own)
+            && theirs.Token == own.Token
+            && theirs.ChangedAt > own.ChangedAt
+        );
 
     /// <summary>A clause about all that the log knows.</summary>
-    private static string Lack(DirectoryState known, NodeId node)
+    private string Lack(DirectoryState known, NodeId node)
     {
         var copy = known.On(node);
         if (copy.Claim == CopyClaim.Held)
             return Diverged(known.Name, node.Value, known.Writer.Value);
         var lack =
             copy.Token == LogIndex.None ? $"{node} has no complete copy of {known.Name}"
+            : ReportOf(known, node) is { } own && own.Token >= copy.Token
+                ? $"{node} lacks the changes in {known.Name} since {WishEnd.TimeOf(own.Through)}"
+                    + (own.IsInterrupted ? " (a later push was interrupted)" : "")
             : copy.IsBehind ? $"{node} has missed the pushes of {known.Name} since {WishEnd.TimeOf(copy.BehindSince)}"
             : $"{node} lacks the changes in {known.Name} since the last push";
         return known.IsCompleteOn(known.Writer) ? $"{lack}, and {known.Writer} has the newest files" : lack;
@@ -167,10 +188,8 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             .Select(other => (NodeId?)other.Key)
             .FirstOrDefault();
 
-    private IEnumerable<(ReplicationDefinition Row, DirectoryState Known)> Of(Unit unit) =>
-        from row in state.Definition!.Replications
-        where state.Directories.ContainsKey(row.Name) && unit.Members.Any(member => member.Id.Resource == row.Follows)
-        select (row, state.Directories[row.Name]);
+    private IEnumerable<(ReplicatedFiles Row, DirectoryState Known)> Of(Unit unit, NodeId node) =>
+        All.Where(pair => pair.Row.IsFor(node) && pair.Row.Members.Contains(unit.Members[0].Id));
 
     /// <summary>Rows whose complete copy the slot's home node has not received since it came up.</summary>
     private IEnumerable<string> Missing(SlotState slot) =>

@@ -149,6 +149,7 @@ internal static class MessageFields
                     new LossReport(f.Node(l.To), f.Number(l.Percent), f.Flag(l.IsLasting), f.Text(l.Network))
                 )
                 : [],
+            Copies = f.HasMore(r?.Copies.IsEmpty == false) ? f.Parts(r?.Copies, CopyReport.CountMax, Copy) : [],
         };
 
     /// <summary>Cuts a longer release name of a later release: it is no reason to ignore the node.</summary>
@@ -188,6 +189,9 @@ internal static class MessageFields
             ChangedAt = f.Time(d?.ChangedAt),
             IsGuarded = f.HasMore(d?.IsGuarded == true) && f.Flag(d?.IsGuarded),
         };
+
+    private static CopyReport Copy(ref StoredFields f, CopyReport? c) =>
+        new(f.Name(c?.Name), f.Index(c?.Token), f.Time(c?.Through), f.Time(c?.ChangedAt), f.Flag(c?.IsInterrupted));
 
     private static FlushReport Flushes(ref StoredFields f, FlushReport r) =>
         new(new(f.Natural(r.Usual.Ticks, FlushTicksMax)), new(f.Natural(r.Waiting.Ticks, FlushTicksMax)));

@@ -207,6 +207,9 @@ public sealed record NodeReport
     /// <summary>The node's copies of DRBD resources; at most <see cref="DiskReport.CountMax"/>.</summary>
     public ImmutableArray<DiskReport> Disks { get; init; } = [];
 
+    /// <summary>The node's copies of replicated directories; at most <see cref="CopyReport.CountMax"/>.</summary>
+    public ImmutableArray<CopyReport> Copies { get; init; } = [];
+
     /// <summary>Changes to floating addresses by other programs or machines; at most
     /// <see cref="AddressReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<AddressReport> Addresses { get; init; } = [];

@@ -16,10 +16,11 @@ internal static class NodeReports
         && a.Addresses.AsSpan().SequenceEqual(b.Addresses.AsSpan())
         && a.Unfit.AsSpan().SequenceEqual(b.Unfit.AsSpan())
         && a.Databases.AsSpan().SequenceEqual(b.Databases.AsSpan())
-        && a.Disks.AsSpan().SequenceEqual(b.Disks.AsSpan());
+        && a.Disks.AsSpan().SequenceEqual(b.Disks.AsSpan())
+        && a.Copies.AsSpan().SequenceEqual(b.Copies.AsSpan());
 
     /// <summary>Whether the report has to be sent at once. What the log has, the WAL positions of databases that run
-    /// and the progress of DRBD travel in keep-alives that are due anyway.</summary>
+    /// and the progress of copies travel in keep-alives that are due anyway.</summary>
     public static bool IsUrgent(NodeReport former, NodeReport report) =>
         !AreEqual(Settled(former) with { Applied = report.Applied }, Settled(report));
 
@@ -28,6 +29,7 @@ internal static class NodeReports
         {
             Databases = [.. report.Databases.Select(d => d.Steady())],
             Disks = [.. report.Disks.Select(d => d.Steady())],
+            Copies = [],
             Inherited = null,
         };
 
@@ -49,5 +51,6 @@ internal static class NodeReports
             Unfit = [],
             Databases = [],
             Disks = [],
+            Copies = [],
         };
 }

@@ -51,25 +51,18 @@ public static class PushRule
             : node.Epoch;
     }
 
-    /// <summary>The other nodes that may own the resource and are up, in the order of cm.cfg. The target of a move
-    /// comes first, because all last pushes share one time limit.</summary>
-    public static ImmutableArray<NodeId> Targets(ClusterState state, ResourceId resource, NodeId self)
-    {
-        ArgumentNullException.ThrowIfNull(state);
-        if (state.Definition is not { } definition)
-            return [];
-        var moved = state.Slots.Values.FirstOrDefault(slot => slot.Id.Resource == resource);
-        return
+    /// <summary>The nodes that may own the resource, in the order of cm.cfg.</summary>
+    public static IEnumerable<NodeId> Holders(ClusterDefinition definition, ResourceId resource) =>
+        from node in definition.Nodes
+        where node is { IsActive: true, IsWitness: false }
+        where node.HomeResources.Contains(resource) || node.Backups.Any(b => b.Resource == resource)
+        select node.Id;
+
+    /// <summary>The other nodes that are meant to have a copy, and are up.</summary>
+    public static ImmutableArray<NodeId> Targets(ClusterState state, ReplicatedFiles files, NodeId self) =>
         [
-            .. definition
-                .Nodes.Where(n =>
-                    n.Id != self
-                    && n is { IsActive: true, IsWitness: false }
-                    && (n.HomeResources.Contains(resource) || n.Backups.Any(b => b.Resource == resource))
-                )
-                .Where(n => state.Nodes.GetValueOrDefault(n.Id)?.Status == NodeStatus.Up)
-                .Select(n => n.Id)
-                .OrderBy(n => n != moved?.MoveTarget),
+            .. Holders(state.Definition!, files.Slot.Id.Resource)
+                .Where(node => node != self && files.IsFor(node))
+                .Where(node => state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up),
         ];
-    }
 }

@@ -9,10 +9,10 @@ namespace Drcm.StateMachine.Replicas.Directories;
 public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 {
     /// <summary>Exit code if files disappeared while they were read: the directory is in use.</summary>
-    public const int Vanished = 24;
+    private const int Vanished = 24;
 
     /// <summary>Exit code if some files or attributes were not transferred.</summary>
-    private const int Partial = 23;
+    public const int Partial = 23;
 
     /// <summary>The assumed size of a disk block. A file takes up to one block more than its size.</summary>
     private const int BlockBytes = 4096;
@@ -24,17 +24,14 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
 
     public static bool IsComplete(int? exitCode) => exitCode is 0 or Vanished;
 
-    public static bool HasStatistics(string output) => Has(output, "Total transferred file size:");
+    public RsyncOutput Plus(RsyncOutput other) =>
+        new(Files + other.Files, Deleted + other.Deleted, Bytes + other.Bytes);
 
     public static bool IsFull(string output) => Has(output, "No space left", "quota exceeded");
 
     /// <summary>Whether rsync could not read some files of the source. It has sent the others.</summary>
     public static bool IsUnreadable(int? exitCode, string output) =>
         exitCode == Partial && Has(output, "[sender] ", "read errors mapping", "send_files failed to open");
-
-    /// <summary>Whether a replaced file could not be moved to <c>--backup-dir</c>. rsync leaves it in place then, and
-    /// may still exit with 0. The push counts as failed.</summary>
-    public static bool HasNotKept(string output) => Has(output, "keep_backup failed", "make_backup", "backup mkdir");
 
     /// <summary>What the receiving side could not store. The messages of rsync name the function that failed.</summary>
     public static FileExtras Refused(int? exitCode, string output) =>

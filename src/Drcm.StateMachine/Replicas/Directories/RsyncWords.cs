@@ -11,130 +11,161 @@ public enum FileExtras
     Attributes = 2,
 }
 
-/// <summary>The receiving side of a push.</summary>
-/// <param name="Address">Literal address of the other node.</param>
-/// <param name="Lock">File there that the receiving processes keep locked until the last of them ends.</param>
-/// <param name="Aside">Folder there that keeps what the push deletes or overwrites; empty: nothing is kept.</param>
+/// <summary>The command lines of a push: rsync over ssh, without any prompt. Each starts on the receiver only under a
+/// lock file that the receiver has named. Lists of names and rules are files whose entries end with a zero.</summary>
+/// <param name="Lock">That file.</param>
+/// <param name="Extras">What both sides can store.</param>
 /// <param name="IsOneFilesystem">Nothing is deleted below a mount point there.</param>
-public sealed record RsyncTarget(string Address, string Lock, string Aside = "", bool IsOneFilesystem = false);
-
-/// <summary>Builds the command lines that push a replicated directory to another node: rsync over ssh, without any
-/// prompt. <c>Transfer</c> runs them. <c>row</c> is the directory's line of <c>[CM_REPLICATION]</c> in
-/// cm.cfg.</summary>
-public static class RsyncWords
+public sealed record RsyncWords(RsyncJob Job, string Lock, FileExtras Extras, bool IsOneFilesystem = false)
 {
     /// <summary>Output of the receiving node when another push holds its lock. The exit code does not always arrive,
     /// because rsync ends without waiting for ssh.</summary>
     public const string Busy = "drcm: busy";
 
-    /// <summary>The command on the receiving node; its arguments follow.</summary>
-    private const string Receive =
-        "sh -c 'flock --nonblock --conflict-exit-code 75 \"$0\" rsync \"$@\"; status=$?; [ $status != 75 ] || echo "
-        + $"\"{Busy}\" >&2; exit $status'";
+    /// <summary>rsync compares each file with each rule, so more would take longer than a scan.</summary>
+    public const int RulesMax = 1000;
 
-    private const string Ssh =
-        "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o "
-        + "ServerAliveCountMax=3";
+    private const string AsidePattern = $"*{KeepRule.Mark}*/";
 
-    /// <summary>A shell script that pipes a list of file names into a command on the other node. Its arguments are ssh,
-    /// the host, the command there, and the rsync that lists names. The command gets them as bytes: rsync prints an
-    /// unusual one as <c>\#ooo</c>, and skips a name that begins like a comment. A folder that cannot be read (23) is
-    /// not written to.</summary>
-    private const string Relay = """
-        ssh=$1 host=$2 command=$3; shift 3
-        names=$("$@") || [ $? = 23 ] || exit
-        names=$(printf '%s\n' "$names" | sed -nE '/\/$/d; s/\\/&&/g; s/\\\\#([0-7]{3})/\\0\1/g; s|^keep |./|p')
-        [ -z "$names" ] || printf '%s\n' "$names" | xargs -d '\n' printf '%b\0' | $ssh "$host" "$command"
-        """;
+    private string Local => Job.Directory.TrimEnd('/') + "/";
 
-    /// <summary>Seconds without any data after which rsync gives up.</summary>
-    private const int TimeoutSeconds = 60;
+    private string Host => $"{Job.User}@{Job.Address}";
 
-    public static ImmutableArray<string> Of(
-        ReplicationDefinition row,
-        RsyncTarget target,
-        FileExtras extras,
-        bool isDryRun
-    )
-    {
-        ArgumentNullException.ThrowIfNull(row);
-        ArgumentNullException.ThrowIfNull(target);
-        return
-        [
-            // New data is stored beside the files, and renamed into place when all of it has arrived.
-            "rsync",
-            "--hard-links",
-            "--sparse",
-            "--delay-updates",
-            .. If(extras.HasFlag(FileExtras.Acls), "--acls"),
-            .. If(extras.HasFlag(FileExtras.Attributes), "--xattrs"),
-            .. If(!row.HasOwnersByName, "--numeric-ids"),
-            .. If(row.Mode == ReplicationMode.Mirror, "--delete-delay"),
-            .. If(target.IsOneFilesystem, "--remote-option=--one-file-system"),
-            .. If(row.BandwidthKib > 0, $"--bwlimit={Number(row.BandwidthKib)}"),
-            .. If(isDryRun, "--dry-run"),
-            .. If(target.Aside.Length > 0, "--backup", $"--backup-dir={target.Aside}"),
-            .. Common(row, target),
-            Local(row),
-            Remote(row, target),
-        ];
-    }
+    private IEnumerable<string> Keeping => Job.Options.Where(option => !RsyncJob.IsDeleting(option));
 
-    /// <summary>The command that counts the files on the other node that a push would set aside. It is a dry run in the
-    /// opposite direction, and changes nothing.</summary>
-    public static ImmutableArray<string> Measuring(ReplicationDefinition row, RsyncTarget target)
-    {
-        ArgumentNullException.ThrowIfNull(row);
-        ArgumentNullException.ThrowIfNull(target);
-        return ["rsync", "--dry-run", "--force", .. Common(row, target), Remote(row, target), Local(row)];
-    }
+    /// <summary>One run over the whole tree.</summary>
+    public ImmutableArray<string> Whole(bool deletes, params string[] more) =>
+        Run(deletes ? Job.Options : Keeping, more);
 
-    /// <summary>The command that hard-links each file of the other node that still differs after a push into
-    /// <see cref="RsyncTarget.Aside"/>. A later push may bring other files with those names, also ones that were
-    /// written meanwhile.</summary>
-    public static ImmutableArray<string> KeepingLeftovers(ReplicationDefinition row, RsyncTarget target)
-    {
-        var listing = Measuring(row, target).Insert(1, "--out-format=keep %n");
-        var link =
-            "umask 077 && rsync --archive --ignore-existing --from0 --files-from=- "
-            + $"--link-dest={Quoted(Local(row))} {Quoted(Local(row))} {Quoted(target.Aside + '/')}";
-        return ["sh", "-c", Relay, "sh", Shell(row), $"{row.User}@{target.Address}", link, .. listing];
-    }
+    /// <summary>A dry run that prints a <see cref="ScanLine"/> for each name that any later push may replace.</summary>
+    public ImmutableArray<string> Scan() =>
+        Run(
+            from option in Job.Options
+            let loud = option is ['-', not '-', ..] && option.Skip(1).All(char.IsAsciiLetter)
+                ? string.Concat(option.Where(letter => letter is not ('q' or 'u')))
+                : option
+            where loud.Split('=')[0] is not ("-" or "--quiet" or "--update" or "--max-delete" or "--8-bit-output")
+            where !RsyncJob.IsDeleting(loud) || loud == "--delete-excluded"
+            select loud,
+            ["--dry-run", "--delete", "--force", "--ignore-errors", "--no-progress", ScanLine.Format],
+            isShared: true
+        );
 
-    private static ImmutableArray<string> Common(ReplicationDefinition row, RsyncTarget target) =>
-        [
-            "--archive",
-            "--stats",
-            "--no-h",
-            "--protect-args",
-            $"--timeout={TimeoutSeconds}",
-            // With whole seconds, a change of the same size just after a push would never be copied.
-            "--modify-window=-1",
-            $"--exclude=*{AsideRule.Mark}*/",
-            .. ExcludePatterns.Of(row.Exclude).Select(pattern => $"--filter=- {pattern}"),
-            "--rsh",
-            Shell(row),
-            // The umask applies only to the folders that rsync makes for what it keeps.
-            "--rsync-path",
-            $"{(target.Aside.Length > 0 ? "umask 077 && " : "")}{Receive} '{target.Lock}'",
-        ];
+    /// <summary>Sends the listed names. rsync would not apply a pattern to the folders above them.</summary>
+    public ImmutableArray<string> Names(string list, bool areLinks) =>
+        Run(
+            Keeping
+                .Append($"--exclude={AsidePattern}")
+                .SelectMany(option =>
+                    option.Split('=')[0] is "--exclude" or "--filter"
+                        ? [option, $"{option.TrimEnd('/')}/**"]
+                        : If(true, option)
+                ),
+            [
+                .. If(!areLinks, "--no-links"),
+                "--no-recursive",
+                "--ignore-missing-args",
+                "--from0",
+                $"--files-from={list}",
+            ]
+        );
 
-    private static string[] If(bool condition, params string[] words) => condition ? words : [];
+    /// <summary>Deletes what the owner lacks, as far as the rules allow. Sends nothing.</summary>
+    public ImmutableArray<string> Deletions(string rules) =>
+        Run(Job.Options, ["--existing", "--ignore-existing", "--from0", $"--filter=. {rules}"]);
 
-    private static string Local(ReplicationDefinition row) => row.Directory.TrimEnd('/') + "/";
+    /// <summary>The rules for <see cref="Deletions"/>.</summary>
+    /// <param name="gone">Null: everything else may be deleted.</param>
+    public static IEnumerable<string> Rules(IEnumerable<string> kept, IEnumerable<string>? gone) =>
+        kept.Select(name => $"- {Exactly(name)}")
+            .Concat(
+                gone?.SelectMany(name =>
+                        ChangeCut
+                            .FoldersOf(name)
+                            .Select(folder => $"+ {Exactly(folder)}/")
+                            .Concat([$"+ {Exactly(name)}", $"+ {Escaped(name)}/**"])
+                    )
+                    .Distinct(StringComparer.Ordinal)
+                    .Append("- *")
+                    ?? []
+            );
 
-    private static string Remote(ReplicationDefinition row, RsyncTarget target) =>
-        target.Address.Contains(':', StringComparison.Ordinal)
-            ? $"{row.User}@[{target.Address}]:{PatternOf(row)}"
-            : $"{row.User}@{target.Address}:{PatternOf(row)}";
-
-    /// <summary>A pattern that matches only the directory. The other node expands wildcards, also in a destination.
+    /// <summary>Has the receiver hard-link the listed files into a folder, or copy them across a mount, and flush that.
     /// </summary>
-    private static string PatternOf(ReplicationDefinition row) =>
-        string.Concat(Local(row).Select(c => c is '[' or '*' or '?' ? $"[{c}]" : $"{c}"));
+    /// <param name="isDryRun">Only counts their size.</param>
+    public ImmutableArray<string> Keep(string list, string folder, bool isDryRun)
+    {
+        string[] rsync =
+        [
+            .. "rsync --archive --hard-links --sparse --stats --no-h --prune-empty-dirs --ignore-missing-args".Split(
+                ' '
+            ),
+            .. ExtraWords,
+            .. If(isDryRun, "--dry-run"),
+            .. If(!isDryRun && !Job.WritesInPlace, $"--link-dest={Local}"),
+            .. (string[])["--from0", "--files-from=-", Local, $"{folder}/"],
+        ];
+        var (above, there) = (Quoted(folder[..folder.LastIndexOf('/')]), Quoted(folder));
+        var command =
+            $"umask 077 && mkdir -p {above} && flock --shared {Quoted(Lock)} {string.Join(' ', rsync.Select(Quoted))}"
+            + (isDryRun ? "" : $" && rmdir --ignore-fail-on-non-empty {there} && sync -f {above}");
+        return ["sh", "-c", "exec \"$@\" <\"$0\"", list, .. OnReceiver(command)];
+    }
 
-    private static string Shell(ReplicationDefinition row) =>
-        $"{Ssh} -p {Number(row.SshPort)}{(row.KeyFile.Length > 0 ? $" -o IdentitiesOnly=yes -i {row.KeyFile}" : "")}";
+    /// <summary>Runs a command of the shell on the receiver.</summary>
+    public ImmutableArray<string> OnReceiver(string command) =>
+        [.. Job.Ssh.Split(' ', StringSplitOptions.RemoveEmptyEntries), Host, command];
 
-    private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);
+    /// <summary>Copies files that are set aside into the directory of this node.</summary>
+    public ImmutableArray<string> Restore(string folder, bool isRemote, params string[] more) =>
+        [
+            .. Job.Rsync,
+            .. "--archive --hard-links --sparse --protect-args --modify-window=-1 --timeout=60".Split(' '),
+            .. ExtraWords,
+            .. Job.Options.Where(option => option == "--numeric-ids"),
+            .. more,
+            "--rsh",
+            Job.Ssh,
+            isRemote ? Remote($"{folder}/") : $"{folder}/",
+            Local,
+        ];
+
+    internal static string[] If(bool condition, params string[] words) => condition ? words : [];
+
+    private string[] ExtraWords =>
+        [
+            Extras.HasFlag(FileExtras.Acls) ? "--acls" : "--no-acls",
+            Extras.HasFlag(FileExtras.Attributes) ? "--xattrs" : "--no-xattrs",
+        ];
+
+    private ImmutableArray<string> Run(IEnumerable<string> options, string[] more, bool isShared = false) =>
+        [
+            .. Job.Rsync,
+            $"--filter=P {AsidePattern}",
+            $"--exclude={AsidePattern}",
+            .. options,
+            // A site may have switched them off.
+            .. ExtraWords.Where(word => word.StartsWith("--no-", StringComparison.Ordinal)),
+            .. If(IsOneFilesystem, "--remote-option=--one-file-system"),
+            .. more,
+            "--rsh",
+            Job.Ssh,
+            "--rsync-path",
+            // A push that was ended may still hold the lock for a moment.
+            $"sh -c 'flock {(isShared ? "--shared " : "")}--timeout 5 --conflict-exit-code 75 \"$0\" rsync \"$@\"; "
+                + $"status=$?; [ $status != 75 ] || echo \"{Busy}\" >&2; exit $status' '{Lock}'",
+            Local,
+            Remote(Local),
+        ];
+
+    /// <summary>The other node expands wildcards, also in a destination.</summary>
+    private string Remote(string path) =>
+        (Job.Address.Contains(':', StringComparison.Ordinal) ? $"{Job.User}@[{Job.Address}]:" : $"{Host}:")
+        + string.Concat(path.Select(c => c is '[' or '*' or '?' ? $"[{c}]" : $"{c}"));
+
+    /// <summary>A backslash escapes only in a pattern that has a wildcard.</summary>
+    private static string Exactly(string name) => name.AsSpan().ContainsAny("*?[") ? Escaped(name) : $"/{name}";
+
+    private static string Escaped(string name) =>
+        "/" + string.Concat(name.Select(c => c is '*' or '?' or '[' or '\\' ? $"\\{c}" : $"{c}"));
 }

@@ -16,45 +16,56 @@ internal static class DirectoryRecords
     /// <param name="state">The state with it.</param>
     public static ClusterState After(ClusterState before, ClusterState state, EventContext context, ClusterEvent e)
     {
-        var rows = state.Level < FeatureLevel.Sixth ? [] : state.Definition?.Replications ?? [];
-        if (rows.IsEmpty && state.Directories.IsEmpty)
+        if (state.Level < FeatureLevel.Sixth || state.Definition is null)
+            return state;
+        var first = FirstOfList(state, e);
+        if (state.Definition.Replications.IsEmpty && state.Directories.IsEmpty && first is null)
             return state;
         var all = state.Directories.Clear();
-        foreach (var row in rows)
+        foreach (var files in ReplicatedFiles.All(state).Append(first).OfType<ReplicatedFiles>())
         {
-            var known =
-                state.Directories.GetValueOrDefault(row.Name) is { } same && same.Place == PlaceOf(row) ? same : null;
-            var next = SlotOf(state, row) is { } slot
-                ? new Step(before, state, context, row, slot).After(known, e)
-                : known;
-            if (next is not null)
-                all = all.Add(row.Name, next);
+            if (e is SyncFailed { Source: PushSource.Unlisted } dropped && dropped.Name == files.Name)
+                continue;
+            var known = state.Directories.GetValueOrDefault(files.Name);
+            if (
+                new Step(before, state, context, files).After(known?.Place == files.Place ? known : null, e) is { } next
+            )
+                all = all.SetItem(files.Name, next);
         }
         return state with { Directories = all };
     }
 
-    /// <summary>The slot that the row follows; null: it has none at present.</summary>
-    public static SlotState? SlotOf(ClusterState state, ReplicationDefinition row) =>
-        state.SlotsOf(row.Follows).FirstOrDefault(slot => !slot.IsRetired);
-
-    private static string PlaceOf(ReplicationDefinition row) => $"{row.Follows} {row.Directory}";
-
-    /// <summary>What one event means for one row.</summary>
-    private sealed class Step(
-        ClusterState before,
-        ClusterState state,
-        EventContext context,
-        ReplicationDefinition row,
-        SlotState slot
-    )
+    /// <summary>Lists are not in cm.cfg, so the log learns of one from a push.</summary>
+    private static ReplicatedFiles? FirstOfList(ClusterState state, ClusterEvent e)
     {
+        var (name, home, from, to) = e switch
+        {
+            SyncFinished push => (push.Name, push.Slot.Home, push.From, push.To),
+            SyncFailed push => (push.Name, push.Slot.Home, push.From, push.To),
+            _ => ("", default, default, default),
+        };
+        return ReplicatedFiles.ListOf(name) is null
+            ? null
+            : ReplicatedFiles.Of(state, name, new(home, from == home ? to : from));
+    }
+
+    /// <summary>What one event means for one row or list.</summary>
+    private sealed class Step(ClusterState before, ClusterState state, EventContext context, ReplicatedFiles files)
+    {
+        private SlotState Slot => files.Slot;
+
         private IEnumerable<NodeId> Candidates =>
-            Topology.Of(state.Definition!).Slots[slot.Id].Candidates.Select(c => state.Definition!.Nodes[c].Id);
+            Topology
+                .Of(state.Definition!)
+                .Slots[Slot.Id]
+                .Candidates.Select(c => state.Definition!.Nodes[c].Id)
+                .Where(files.IsFor);
 
         public DirectoryState? After(DirectoryState? known, ClusterEvent e)
         {
-            var isPush = (e as SyncFinished)?.Name == row.Name || (e as SyncFailed)?.Name == row.Name;
-            if (slot.Owner is { } owner && known?.Token != slot.Token && (slot.Phase == SlotPhase.Started || isPush))
+            var isPush = (e as SyncFinished)?.Name == files.Name || (e as SyncFailed)?.Name == files.Name;
+            var isNewOwner = known?.Token != Slot.Token && (Slot.Phase == SlotPhase.Started || isPush);
+            if (Slot.Owner is { } owner && isNewOwner && files.IsFor(owner))
                 known = Written(known ?? First(owner), owner);
             if (known is null)
                 return null;
@@ -65,20 +76,24 @@ internal static class DirectoryRecords
                     push.To,
                     Failed(known.On(push.To) with { HasBooted = false }, push.Source)
                 ),
-                SlotRevoked stop when stop.Slot == slot.Id && row.Handover == TimeSpan.Zero => WithoutLastPush(known),
+                SlotRevoked stop when stop.Slot == Slot.Id && files.Handover == TimeSpan.Zero => WithoutLastPush(known),
                 NodeStarted start => Started(known, start),
                 NodeUnfit bad when HostFault.Of(bad.What) is null => Hindered(known, bad.Node, isHindered: true),
                 NodeFit good when HostFault.Of(good.What) is null => Hindered(known, good.Node, isHindered: false),
                 LinkLost lost => Hindered(known, lost.Node, isHindered: true),
                 LinkRestored restored => Hindered(known, restored.Node, isHindered: false),
-                MoveRequested move when IsOfUnit(move.Slot) => Wanted(known, move.Target),
+                MoveRequested move when files.Members.Contains(move.Slot) && files.IsFor(move.Target) => Wanted(
+                    known,
+                    move.Target
+                ),
                 ClusterConfigured => known with
                 {
                     Copies = known.Copies.RemoveRange(known.Copies.Keys.Except(Candidates)),
+                    Unsent = Candidates.Contains(known.Unsent ?? default) ? known.Unsent : null,
                 },
                 _ => known,
             };
-            if (slot.Phase is not (SlotPhase.Started or SlotPhase.Revoked))
+            if (Slot.Phase is not (SlotPhase.Started or SlotPhase.Revoked))
                 return known;
             foreach (var (node, copy) in known.Copies)
             {
@@ -91,17 +106,21 @@ internal static class DirectoryRecords
         /// <summary>After an upgrade, copies count as current until the owner has reported them.</summary>
         private DirectoryState First(NodeId owner) =>
             (before.Level < FeatureLevel.Sixth ? Candidates : []).Aggregate(
-                new DirectoryState(row.Name, PlaceOf(row), context.Index, owner, slot.Token),
-                (first, node) => first.With(node, new(slot.Token, HasAll: false))
+                new DirectoryState(files.Name, files.Place, context.Index, owner, Slot.Token) { Pair = files.Pair },
+                (first, node) => first.With(node, new(Slot.Token, HasAll: false))
             );
 
         private DirectoryState Written(DirectoryState known, NodeId owner) =>
             known
                 .Copies.Aggregate(known, (all, c) => all.With(c.Key, Passed(c.Value, known.On(owner))))
-                .With(owner, new(slot.Token, HasAll: true)) with
+                .With(owner, new(Slot.Token, HasAll: true)) with
             {
                 Writer = owner,
-                Token = slot.Token,
+                Token = Slot.Token,
+                Unsent =
+                    known.Writer != owner && !known.IsCompleteOn(owner) ? known.Writer
+                    : known.Unsent == owner ? null
+                    : known.Unsent,
             };
 
         /// <summary>A copy after the resource has started on another one.</summary>
@@ -117,7 +136,10 @@ internal static class DirectoryRecords
         private DirectoryState Pushed(DirectoryState known, SyncFinished push)
         {
             var failed = push.IsLast ? 0 : known.On(push.To).FailedHandovers;
-            return known.With(push.To, new(slot.Token, HasAll: push.IsLast) { FailedHandovers = failed });
+            return known.With(push.To, new(Slot.Token, HasAll: push.IsLast) { FailedHandovers = failed }) with
+            {
+                Unsent = known.Unsent == push.To ? null : known.Unsent,
+            };
         }
 
         /// <summary>Only a failure beside a running resource puts a copy behind. An owner that stops because its link
@@ -127,9 +149,9 @@ internal static class DirectoryRecords
             {
                 PushSource.Empty => copy.Claim != CopyClaim.None
                     ? copy
-                    : new(slot.Token, HasAll: false) { IsAccepted = copy.IsAccepted },
-                PushSource.Unusable => copy,
-                PushSource.Usable when slot.Phase == SlotPhase.Revoked && !copy.IsBehind => copy with
+                    : new(Slot.Token, HasAll: false) { IsAccepted = copy.IsAccepted },
+                PushSource.Unusable or PushSource.Unlisted => copy,
+                PushSource.Usable when Slot.Phase == SlotPhase.Revoked && !copy.IsBehind => copy with
                 {
                     HasMissedLastPush = true,
                     FailedHandovers = copy.FailedHandovers + 1,
@@ -147,7 +169,7 @@ internal static class DirectoryRecords
         private DirectoryState Started(DirectoryState known, NodeStarted e)
         {
             var (former, node) = (before.Nodes[e.Node], state.Nodes[e.Node]);
-            if (!Candidates.Contains(e.Node) || slot.IsPlacedOn(e.Node))
+            if (!Candidates.Contains(e.Node) || Slot.IsPlacedOn(e.Node))
                 return known;
             var copy = node.IsReplaced && former.Identity != node.Identity ? DirectoryCopy.None : known.On(e.Node);
             return known.With(e.Node, copy with { HasBooted = copy.HasBooted || former.BootId != node.BootId });
@@ -163,14 +185,11 @@ internal static class DirectoryRecords
         private DirectoryState Wanted(DirectoryState known, NodeId target)
         {
             var copy = known.On(target);
-            var isAccepted = copy.IsBehind || slot.Phase != SlotPhase.Started;
+            var isAccepted = copy.IsBehind || Slot.Phase != SlotPhase.Started;
             return known.With(target, copy with { IsAccepted = isAccepted });
         }
 
         private DirectoryCopy Behind(DirectoryCopy copy) =>
             copy.BehindAt == LogIndex.None ? copy with { BehindAt = context.Index, BehindSince = context.At } : copy;
-
-        private bool IsOfUnit(SlotId id) =>
-            Topology.Of(state.Definition!).Slots[slot.Id].Unit.Members.Any(member => member.Id == id);
     }
 }

@@ -9,16 +9,15 @@ internal static class Pushes
 {
     public static Outcome Finished(ClusterState state, EventContext context, SyncFinished e) =>
         Told(state, e.Slot, e.Token, e.From, slot =>
-            e.To == slot.Id.Home && (ListCopies.IsList(e.Name) || Follows(state, e.Name, slot))
+            e.To == slot.Id.Home && Follows(state, e.Name, slot)
                 ? slot.HomeCopies.SetItem(e.Name, context.Index)
                 : slot.HomeCopies
         );
 
-    public static Outcome Failed(ClusterState state, SyncFailed e) => Told(state, e.Slot, e.Token, e.From, slot => e.To
-            != slot.Id.Home
-                ? slot.HomeCopies
-            : ListCopies.IsList(e.Name) ? slot.HomeCopies.SetItem(e.Name, LogIndex.None)
-            : slot.HomeCopies.Remove(e.Name));
+    public static Outcome Failed(ClusterState state, SyncFailed e) =>
+        Told(state, e.Slot, e.Token, e.From, slot =>
+            e.To == slot.Id.Home ? slot.HomeCopies.Remove(e.Name) : slot.HomeCopies
+        );
 
     private static Outcome Told(
         ClusterState state,

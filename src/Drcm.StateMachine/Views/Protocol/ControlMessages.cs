@@ -38,6 +38,7 @@ public sealed record ControlAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Text = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] SyncLine? Sync = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] SyncGrant? Grant = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ScriptPushed? Pushed = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] RecoveryPlan? Recovery = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ConfigPreview? Preview = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ForecastAnswer? Forecast = null,

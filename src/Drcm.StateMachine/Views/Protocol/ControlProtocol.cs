@@ -129,7 +129,11 @@ public static partial class ControlProtocol
 
     public const string SyncBegin = "sync_begin";
 
+    public const string SyncPush = "sync_push";
+
     public const string SyncEnd = "sync_end";
+
+    public const string AsideRestore = "aside_restore";
 
     /// <summary>Has the daemon do a job on a database, in several steps. It continues if the client leaves.</summary>
     public const string DatabaseJob = "database_job";

@@ -1,47 +1,73 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Directories;
 using Drcm.StateMachine.State;
-using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Status;
 
-/// <summary>The copies of replicated directories in the status.</summary>
+/// <summary>The copies of replicated directories in status, alerts and metrics.</summary>
 internal sealed class DirectoryStatus : ReplicaStatus
 {
-    public override ImmutableArray<ReplicaGauge> Gauges => [];
+    private static readonly ReplicaGauge Current = new(
+        "drcm_directory_copy_current",
+        "",
+        "1: the node is the owner of a replicated directory, or gets its pushes."
+    );
 
-    public override IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view) =>
-        [];
+    private static readonly ReplicaGauge Age = new(
+        "drcm_directory_copy_age",
+        "s",
+        "Age of the node's copy of a replicated directory: what a takeover would lose."
+    );
+
+    public override ImmutableArray<ReplicaGauge> Gauges { get; } = [Current, Age];
+
+    public override IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view)
+    {
+        foreach (var copy in status.DirectoryCopies)
+        {
+            ImmutableArray<(string, string)> labels = [("replication", copy.Name), ("node", copy.Node)];
+            yield return new(Current, !copy.IsBehind, labels);
+            if (copy.Through is { } through && copy.Node != copy.Writer)
+                yield return new(Age, Math.Max(0, (status.At - through).TotalSeconds), labels);
+        }
+    }
 
     public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) =>
         status with
         {
-            DirectoryCopies =
-            [
-                .. from row in state.Definition?.Replications ?? []
-                let known = state.Directories.GetValueOrDefault(row.Name)
-                let slot = DirectoryRecords.SlotOf(state, row)
-                where known is not null && slot is not null
-                from candidate in Topology.Of(state.Definition!).Slots[slot.Id].Candidates
-                let node = state.Definition!.Nodes[candidate]
-                where node is { IsActive: true, IsWitness: false }
-                let copy = known.On(node.Id)
-                select new DirectoryCopyLine(
-                    row.Name,
-                    $"{slot.Id}",
-                    node.Id.Value,
-                    known.Writer.Value,
-                    copy.IsBehind,
-                    copy.IsBehind && copy.Token != LogIndex.None ? copy.BehindSince : null,
-                    copy.IsFailbackFutile && node.Id == slot.Id.Home,
-                    slot.Phase == SlotPhase.Free
-                        && !known.IsCompleteOn(node.Id)
-                        && new OldCopies(state, view).WaitLeft(row, known, node.Id) > TimeSpan.Zero,
-                    copy.Claim == CopyClaim.Held
-                ),
-            ],
+            DirectoryCopies = state.Definition is null ? [] : [.. Lines(state, new OldCopies(state, view))],
         };
 
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DirectoryFindings.Of(status);
+
+    private static IEnumerable<DirectoryCopyLine> Lines(ClusterState state, OldCopies copies) =>
+        from pair in copies.All
+        let known = pair.Known
+        let slot = pair.Row.Slot
+        from candidate in Topology.Of(state.Definition!).Slots[slot.Id].Candidates
+        let node = state.Definition!.Nodes[candidate]
+        where node is { IsActive: true, IsWitness: false } && pair.Row.IsFor(node.Id)
+        let copy = known.On(node.Id)
+        let isWriter = node.Id == known.Writer
+        let report = copies.ReportOf(known, node.Id) is { } own
+        && (isWriter ? known.Unsent is not null : own.Token >= copy.Token)
+            ? own
+            : null
+        select new DirectoryCopyLine(
+            known.Name,
+            $"{slot.Id}",
+            node.Id.Value,
+            known.Writer.Value,
+            copy.IsBehind,
+            copy.IsBehind && copy.Token != LogIndex.None ? copy.BehindSince : null,
+            copy.IsFailbackFutile && node.Id == slot.Id.Home,
+            slot.Phase == SlotPhase.Free
+                && !known.IsCompleteOn(node.Id)
+                && copies.WaitLeft(pair.Row, known, node.Id) > TimeSpan.Zero,
+            copy.Claim == CopyClaim.Held,
+            report?.Through,
+            isWriter && report?.IsInterrupted == true,
+            isWriter ? known.Unsent?.Value : null
+        );
 }

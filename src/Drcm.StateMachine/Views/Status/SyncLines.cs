@@ -18,6 +18,9 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Rules">With a directory: a word that changes when a push would replace other files.
 /// sync_begin without a directory: a word that changes with each edit of the list.</param>
 /// <param name="IsShared">sync_begin: the list has directories that either node pushes while it is active.</param>
+/// <param name="HasFailed">sync_end: the list was not pushed completely.</param>
+/// <param name="Rsync">For sync_push.</param>
+/// <param name="Restore">For aside_restore.</param>
 public sealed record SyncRequest(
     string Name = "",
     bool DryRun = false,
@@ -30,8 +33,36 @@ public sealed record SyncRequest(
     string User = "",
     bool NewList = false,
     string Rules = "",
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsShared = false
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsShared = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool HasFailed = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ScriptRsync? Rsync = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] AsideRestore? Restore = null
 );
+
+/// <summary>How a script wants one directory pushed.</summary>
+/// <param name="To">The address of the other node.</param>
+/// <param name="Ssh">The command that reaches it.</param>
+/// <param name="Command">The command that runs rsync.</param>
+/// <param name="Environment">The script's variables, as <c>NAME=value</c>.</param>
+public sealed record ScriptRsync(
+    string To,
+    string Ssh,
+    string Command,
+    ImmutableArray<string> Options,
+    ImmutableArray<string> Environment
+);
+
+/// <summary>Which files that a node has set aside go back to the owner.</summary>
+/// <param name="All">Also those that are not known to be lost.</param>
+/// <param name="Replace">Files of the owner with the same names are set aside.</param>
+public sealed record AsideRestore(string Node, string Path, bool All, bool Replace);
+
+/// <summary>How the push of a script's directory has ended.</summary>
+/// <param name="ExitCode">That of rsync; null: the push has failed for another reason.</param>
+/// <param name="Output">What rsync has printed, or that reason.</param>
+/// <param name="Aside">The folder on the other node with the files that the push has replaced; empty: none.</param>
+/// <param name="IsEmpty">The directory is empty, and was not pushed.</param>
+public sealed record ScriptPushed(int? ExitCode, string Output, string Aside = "", bool IsEmpty = false);
 
 /// <summary>Result of one push, as the owner reports it to the leader.</summary>
 public sealed record PushedReport(
@@ -74,7 +105,7 @@ public sealed record SyncLine(
 );
 
 /// <summary>What the log knows about one node's copy of a replicated directory.</summary>
-/// <param name="Name">The row of <c>[CM_REPLICATION]</c>.</param>
+/// <param name="Name">The row of <c>[CM_REPLICATION]</c>, or <c>list NAME</c>.</param>
 /// <param name="Slot">The slot whose owner pushes it.</param>
 /// <param name="Writer">The node that has run that slot last.</param>
 /// <param name="IsBehind">True if the copy has missed pushes, or was never complete.</param>
@@ -82,6 +113,10 @@ public sealed record SyncLine(
 /// <param name="HoldsFailback">True if nothing fails back to this node, because last pushes keep failing.</param>
 /// <param name="AwaitsWriter">True if the node has booted, and waits for the one that has run the slot last.</param>
 /// <param name="IsHeld">True if it has changes that the writer lacks, so that no push touches it.</param>
+/// <param name="Through">It has all writes up to this time; null: not known. For the writer: the copy on which it has
+/// started after a takeover.</param>
+/// <param name="WasInterrupted">For the writer: that takeover has interrupted a push.</param>
+/// <param name="LacksChangesOf">For the writer: the former owner, until it has set its last changes aside.</param>
 public sealed record DirectoryCopyLine(
     string Name,
     string Slot,
@@ -91,7 +126,10 @@ public sealed record DirectoryCopyLine(
     DateTimeOffset? BehindSince,
     bool HoldsFailback,
     bool AwaitsWriter,
-    bool IsHeld
+    bool IsHeld,
+    DateTimeOffset? Through = null,
+    bool WasInterrupted = false,
+    string? LacksChangesOf = null
 );
 
 /// <summary>The answer to a script that asks whether it may push.</summary>

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Resources.Mounts;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.Views.Status.Findings;
 
@@ -99,11 +100,13 @@ internal sealed partial class BaseBackup(ReplicaContext context)
             ?? (walDisk is { IsMountPoint: false } ? walDisk.UserFile : null);
         if (unsavedUserFile is not null && former.Fate != DataFate.SetAside)
             former = FormerData.Kept($"they contain {Path.GetFileName(unsavedUserFile)}, which is not PostgreSQL's");
-        if (former.Fate == DataFate.Older)
-            context.Safety.Verified(context.Subject, _files.Data, former.Why);
+        var permit =
+            former.Fate == DataFate.Older
+                ? context.Safety.Verified(context.Subject, _files.Data, former.Why)
+                : DataSafety.Covered(_files.Data);
         // The mode of the directory tells PostgreSQL whether the group may read its files.
         _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
-        await SiblingFolders.SwapAsync(_files.Owner, _files.Data, copied.Data);
+        await SiblingFolders.SwapAsync(_files.Owner, permit, copied.Data);
         SiblingFolders.MoveOwned(_files.Owner, copied.Data, formerFolder);
         var wal =
             copied.Wal is null || walDisk is null

@@ -3,6 +3,7 @@ using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts.Native;
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Spool.Safety;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
@@ -66,9 +67,9 @@ internal static partial class SiblingFolders
     /// not flushed.</exception>
     /// <exception cref="DatabaseException">The file system cannot exchange them, and the first could not be
     /// moved.</exception>
-    public static async Task SwapAsync(Account owner, string place, string other)
+    public static async Task SwapAsync(Account owner, Permit permit, string other)
     {
-        var error = 0;
+        var (place, error) = (permit.Path, 0);
         owner.WithOwned(place, first => owner.WithOwned(other, second =>
             {
                 if (Rename(CurrentDirectory, second, CurrentDirectory, first, Exchange) != 0)

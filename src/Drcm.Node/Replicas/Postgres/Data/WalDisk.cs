@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Spool.Safety;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
@@ -66,7 +67,7 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
             Link(former, aside);
             return aside;
         }
-        await SiblingFolders.SwapAsync(Files.Owner, Place, copied);
+        await SiblingFolders.SwapAsync(Files.Owner, DataSafety.Covered(Place), copied);
         Link(Files.Data, Place);
         Link(former, copied);
         SiblingFolders.MoveOwned(Files.Owner, copied, aside);

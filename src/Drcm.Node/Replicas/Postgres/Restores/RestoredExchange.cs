@@ -2,6 +2,7 @@ using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
 
@@ -60,7 +61,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
             isUnused = context.Unused.IsIn(_files) && new FileInfo(_files.Wal).LinkTarget is null;
             isUnused &= settings.Save().Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
-            await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);
+            await SiblingFolders.SwapAsync(_files.Owner, DataSafety.Covered(_files.Data), restored.Path);
         }
         // After the swap, this path has the former data.
         if (Directory.Exists(restored.Path))

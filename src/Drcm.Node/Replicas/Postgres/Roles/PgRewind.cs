@@ -2,6 +2,7 @@ using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
@@ -75,8 +76,9 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
         WaitForCheckpointAsync(primary, fork.Timeline, cancellationToken);
 
     /// <exception cref="DatabaseException">The data may be damaged: it needs a base backup.</exception>
-    public async Task RunAsync(PrimaryAddress primary, CancellationToken cancellationToken)
+    public async Task RunAsync(PrimaryAddress primary, Permit permit, CancellationToken cancellationToken)
     {
+        permit.Require(files.Data);
         if (_settings.Save() is [var left, ..])
         {
             _settings.Restore();

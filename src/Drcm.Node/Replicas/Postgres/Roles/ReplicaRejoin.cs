@@ -69,10 +69,10 @@ internal sealed class ReplicaRejoin(
         new DivergedWal(context).Save(fork, end, evidence);
         maintenance.ThrowIfOn();
         await server.StopAsync(cancellationToken);
-        context.Safety.Verified(context.Subject, context.Files.Data, $"they are rewound, and {evidence}");
+        var permit = context.Safety.Verified(context.Subject, context.Files.Data, $"they are rewound, and {evidence}");
         try
         {
-            await rewind.RunAsync(primary, cancellationToken);
+            await rewind.RunAsync(primary, permit, cancellationToken);
             context.StateFile.ForgetWalEnd();
             new RewindMark(context.Files).Set(history[^1].At);
             return true;

@@ -120,6 +120,18 @@ internal static class ReplicationKeys
             FeatureLevel.Sixth,
             leftOut: "120"
         ),
+        Key(
+            "delay",
+            KeyTypes.SecondsOrZero,
+            TimeSpan.Zero,
+            r => r.Delay,
+            (r, value) => r with { Delay = value },
+            "drcm pushes each change after this time. Deletions and large open files still wait for every. 0: all "
+                + "changes wait for every.",
+            "delay=1",
+            FeatureLevel.Sixth,
+            leftOut: "0"
+        ),
     ];
 
     private static ConfigKey<ReplicationDefinition, T> Key<T>(

@@ -143,6 +143,8 @@ public static partial class RequestCodec
             ControlProtocol.SyncStatus => new SyncStatusRequest(wire.Sync),
             ControlProtocol.SyncRun => new SyncRunRequest(wire.Sync),
             ControlProtocol.SyncBegin => new SyncBeginRequest(wire.Sync),
+            ControlProtocol.SyncPush => new SyncPushRequest(wire.Sync),
+            ControlProtocol.AsideRestore => new AsideRestoreRequest(wire.Sync),
             ControlProtocol.SyncEnd => new SyncEndRequest(wire.Sync),
             ControlProtocol.SyncReport => new SyncReportRequest(wire.Push),
             ControlProtocol.DataReport => new DataReportRequest(wire.Node, wire.Data),

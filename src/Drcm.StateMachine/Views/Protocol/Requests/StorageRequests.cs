@@ -17,7 +17,14 @@ public sealed record SyncRunRequest(SyncRequest? Parameters) : DirectoryRequest(
 public sealed record SyncBeginRequest(SyncRequest? Parameters)
     : DirectoryRequest(ControlProtocol.SyncBegin, Parameters);
 
-/// <summary>A script's report that its push of a list is complete.</summary>
+/// <summary>A script's request to push one directory of its list.</summary>
+public sealed record SyncPushRequest(SyncRequest? Parameters) : DirectoryRequest(ControlProtocol.SyncPush, Parameters);
+
+/// <summary>A request to copy files that are set aside to this node, their directory's owner.</summary>
+public sealed record AsideRestoreRequest(SyncRequest? Parameters)
+    : DirectoryRequest(ControlProtocol.AsideRestore, Parameters);
+
+/// <summary>A script's report that its push of a list has ended.</summary>
 public sealed record SyncEndRequest(SyncRequest? Parameters) : DirectoryRequest(ControlProtocol.SyncEnd, Parameters);
 
 /// <summary>An owner's report to the leader about a push.</summary>

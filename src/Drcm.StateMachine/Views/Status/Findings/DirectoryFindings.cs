@@ -1,4 +1,6 @@
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Directories;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
@@ -7,6 +9,35 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 internal static class DirectoryFindings
 {
     public static IEnumerable<Finding> Of(ClusterStatus status) =>
+        OfOthers(status)
+            .Concat(
+                from copy in status.DirectoryCopies
+                where copy.LacksChangesOf is not null
+                where !status.DirectoryCopies.Any(other => other.Name == copy.Name && other.IsHeld)
+                select new Finding(
+                    HealthLevel.Good,
+                    "copy-taken-over",
+                    [copy.Node, copy.Slot],
+                    Lack(copy, status.At),
+                    $"{copy.LacksChangesOf} sets them aside at its next push"
+                )
+            );
+
+    /// <summary>What the new owners lack of the files of a node that is down, as sentences.</summary>
+    public static string[] LacksOf(ClusterStatus status, string node) =>
+        [.. status.DirectoryCopies.Where(copy => copy.LacksChangesOf == node).Select(copy => Lack(copy, null))];
+
+    /// <param name="now">Null: the text must not change with the time.</param>
+    private static string Lack(DirectoryCopyLine copy, DateTimeOffset? now) =>
+        $"{copy.Node} lacks any changes that {copy.LacksChangesOf} has made in {copy.Name} since "
+        + (
+            copy.Through is not { } through ? "the last push"
+            : now is { } at ? TimeText.Short(through, at)
+            : WishEnd.TimeOf(through)
+        )
+        + (copy.WasInterrupted ? ", apart from those of an interrupted push" : "");
+
+    private static IEnumerable<Finding> OfOthers(ClusterStatus status) =>
         from copy in status.DirectoryCopies
         where copy.IsBehind || copy.AwaitsWriter || copy.HoldsFailback
         where status.Nodes.Any(node => node.Name == copy.Node && node.IsUp)
@@ -20,8 +51,9 @@ internal static class DirectoryFindings
             "copy-held",
             [copy.Node, copy.Slot],
             $"{OldCopies.Diverged(copy.Name, copy.Node, copy.Writer)}, so it gets no pushes",
-            $"{OldCopies.Accepting(UnitOf(status, copy), copy.Node)} serves its files, and drcm sync run {copy.Name} "
-                + $"--overwrite on {copy.Writer} replaces them. The other files are set aside"
+            $"{OldCopies.Accepting(UnitOf(status, copy), copy.Node)} serves its files, and "
+                + $"{ReplicatedFiles.Pushing(copy.Name, overwrites: true)} on {copy.Writer} replaces them. The other "
+                + "files are set aside"
         );
 
     private static string UnitOf(ClusterStatus status, DirectoryCopyLine copy) =>
@@ -47,7 +79,7 @@ internal static class DirectoryFindings
         var (so, remedy) = serves
             ? (
                 "so it would lack files after a failover",
-                $"drcm sync run {copy.Name} on {copy.Writer} pushes now, or says why it cannot"
+                $"{ReplicatedFiles.Pushing(copy.Name)} on {copy.Writer} pushes now, or says why it cannot"
             )
             : (
                 $"and {copy.Writer} has the newest files",

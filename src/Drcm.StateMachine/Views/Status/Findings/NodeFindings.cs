@@ -258,7 +258,11 @@ internal static class NodeFindings
     private static Incident Down(ClusterStatus status, NodeLine node)
     {
         var away = TakenFrom(status, node).Select(s => $"{s.Resource} runs on {s.Owner}").ToList();
-        var why = Incident.Sentences(node.Reason, away.Count == 0 ? "" : $"By now {Incident.List(away)}");
+        var why = Incident.Sentences([
+            node.Reason,
+            away.Count == 0 ? "" : $"By now {Incident.List(away)}",
+            .. DirectoryFindings.LacksOf(status, node.Name),
+        ]);
         return new(IncidentKind.NodeDown, node.Name, node.Since, $"{node.Name} is down", why);
     }
 

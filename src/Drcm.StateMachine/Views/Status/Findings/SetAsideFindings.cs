@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
 
@@ -28,6 +29,10 @@ internal static class SetAsideFindings
         + (
             line.Until is { } until
                 ? string.Create(CultureInfo.InvariantCulture, $"They are deleted on {until.UtcDateTime:yyyy-MM-dd}")
-                : $"Copy back what you need, then run drcm aside remove {Quoted(line.Node)} {Quoted(line.Path)}"
+                : (
+                    line.Path.Contains(KeepRule.Mark, StringComparison.Ordinal)
+                        ? "Use drcm aside restore for"
+                        : "Copy back"
+                ) + $" what you need, then run drcm aside remove {Quoted(line.Node)} {Quoted(line.Path)}"
         );
 }

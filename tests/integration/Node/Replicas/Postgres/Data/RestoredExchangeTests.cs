@@ -2,6 +2,7 @@ using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Restores;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Xunit;
@@ -32,7 +33,7 @@ public sealed class RestoredExchangeTests
         await own.Server.StopAsync(TestContext.Current.CancellationToken);
         new RewindMark(own.Files).Set(loss.At);
         if (wasInterrupted)
-            await SiblingFolders.SwapAsync(own.Files.Owner, data, restored);
+            await SiblingFolders.SwapAsync(own.Files.Owner, DataSafety.Covered(data), restored);
 
         await exchange.RunAsync(
             new DetachReplica(loss.At) { Loss = loss },

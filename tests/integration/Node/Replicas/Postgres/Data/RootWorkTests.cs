@@ -3,6 +3,7 @@ using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Scripts.Native;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Xunit;
 
@@ -62,7 +63,7 @@ public sealed class RootWorkTests : IDisposable
         var (place, own) = ($"{Link(_ofAccount["disk"], _ofRoot.Root)}/site", _ofAccount["own"]);
         Owner.MakeFolder(own);
 
-        await Assert.ThrowsAsync<IOException>(() => SiblingFolders.SwapAsync(Owner, place, own));
+        await Assert.ThrowsAsync<IOException>(() => SiblingFolders.SwapAsync(Owner, DataSafety.Covered(place), own));
         Assert.Throws<IOException>(() => SiblingFolders.MoveOwned(Owner, place, _ofAccount["moved"]));
         Assert.Throws<IOException>(() => SiblingFolders.MoveOwned(Owner, own, $"{place}/own"));
         Assert.Throws<IOException>(() => Owner.MakeFolder($"{place}/new"));
@@ -90,7 +91,7 @@ public sealed class RootWorkTests : IDisposable
         Owner.MakeFolder($"{disk}/copy");
         await File.WriteAllTextAsync($"{disk}/copy/new", "", Test);
 
-        await SiblingFolders.SwapAsync(Owner, $"{disk}/wal", $"{disk}/copy");
+        await SiblingFolders.SwapAsync(Owner, DataSafety.Covered($"{disk}/wal"), $"{disk}/copy");
 
         Assert.True(File.Exists($"{Site}/wal/new"));
     }

@@ -6,6 +6,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Xunit;
@@ -250,7 +251,7 @@ public sealed class SiteFilesTests
     private static async Task<string?> AskKeptAsync(TestDatabase database, string kept, string statement)
     {
         await database.Server.StopAsync(TestContext.Current.CancellationToken);
-        await SiblingFolders.SwapAsync(database.Files.Owner, database.Files.Data, kept);
+        await SiblingFolders.SwapAsync(database.Files.Owner, DataSafety.Covered(database.Files.Data), kept);
         await database.StartPlainAsync();
         return await database.AskAsync(statement);
     }

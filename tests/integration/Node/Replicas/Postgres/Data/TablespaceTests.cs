@@ -168,11 +168,11 @@ public sealed class TablespaceTests
     /// <summary>Runs kept data in the place of the present ones.</summary>
     private static async Task<string?> AskKeptAsync(TestDatabase database, KeptItem kept)
     {
-        await SiblingFolders.SwapAsync(database.Files.Owner, database.Files.Data, kept.Path);
+        await SiblingFolders.SwapAsync(database.Files.Owner, DataSafety.Covered(database.Files.Data), kept.Path);
         await database.StartPlainAsync();
         var rows = await database.AskAsync(Rows);
         await database.Server.StopAsync(Test);
-        await SiblingFolders.SwapAsync(database.Files.Owner, database.Files.Data, kept.Path);
+        await SiblingFolders.SwapAsync(database.Files.Owner, DataSafety.Covered(database.Files.Data), kept.Path);
         return rows;
     }
 }

@@ -1,12 +1,11 @@
 using Drcm.StateMachine;
 
-namespace Drcm.Node.Replicas.Directories;
+namespace Drcm.Node.Replicas.Directories.Sending;
 
-/// <summary>The permission for one round of pushes: of a directory to all its targets, or of the sync lists of a pair.
-/// <see cref="Replicator"/> ends it when the node loses its lease, or the resource of that directory.</summary>
-/// <remarks>A push is an rsync run to another node. Without this limit, a former owner could overwrite the files of the
-/// new one. <c>row</c> names what is copied, and <c>token</c> is the fencing token of the ownership.</remarks>
-internal sealed class PushLease(string row, LogIndex token, CancellationToken cancellationToken) : IDisposable
+/// <summary>The permission for one push. <see cref="Replicator"/> ends it when the node loses its lease, or the
+/// ownership under that fencing token. Otherwise a former owner could overwrite the files of the new one.</summary>
+internal sealed class PushLease(CopyName name, LogIndex token, NodeId to, CancellationToken cancellationToken)
+    : IDisposable
 {
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(
         cancellationToken
@@ -14,7 +13,14 @@ internal sealed class PushLease(string row, LogIndex token, CancellationToken ca
     private readonly Lock _lock = new();
     private bool _isOver;
 
-    public string Row => row;
+    public CopyName Name => name;
+
+    public NodeId To => to;
+
+    /// <summary>It is for a scan beside the pushes.</summary>
+    public bool IsScan { get; init; }
+
+    public Action? Disposed { get; set; }
 
     public LogIndex Token => token;
 
@@ -34,6 +40,7 @@ internal sealed class PushLease(string row, LogIndex token, CancellationToken ca
     {
         lock (_lock)
             _isOver = true;
+        Disposed?.Invoke();
         _ended.Dispose();
     }
 }

@@ -4,7 +4,7 @@ using Drcm.Node.Host.Native;
 using Drcm.Node.Resources.Mounts;
 using Drcm.StateMachine.Replicas.Directories;
 
-namespace Drcm.Node.Replicas.Directories;
+namespace Drcm.Node.Replicas.Directories.Trees;
 
 /// <summary>Inspects a replicated directory: its identity, its mounts, whether it is empty, and what its file system
 /// supports. Also flushes that file system.</summary>
@@ -35,8 +35,23 @@ internal static partial class DirectoryInspector
         );
     }
 
-    /// <summary>The rules from which a <see cref="DirectoryFacts.Place"/> was made.</summary>
-    public static string RulesOf(string place) => Uri.UnescapeDataString(place.Split(' ')[^1]);
+    /// <summary>After a repair of the file system, all that is left may be in <c>lost+found</c>.</summary>
+    public static bool HasNoFiles(string directory) =>
+        Directory.EnumerateFileSystemEntries(directory).All(entry => Path.GetFileName(entry) == "lost+found");
+
+    /// <summary>Whether inotify sees all changes: no other host, program or layer can make any.</summary>
+    public static bool IsLocal(string directory)
+    {
+        var real = FileFacts.RealPath(directory) + '/';
+        var above = MountEntry
+            .All()
+            .Where(mount => real.StartsWith(mount.Point.TrimEnd('/') + '/', StringComparison.Ordinal));
+        return above
+            .OrderBy(mount => mount.Point.Length)
+            .TakeLast(1)
+            .Concat(MountsBelow(directory))
+            .All(mount => mount is { MayHang: false, Type: not ("overlay" or "gfs2" or "ocfs2" or "virtiofs") });
+    }
 
     /// <summary>Whether the directory has no entries, apart from the empty <c>lost+found</c> of a new file
     /// system.</summary>
@@ -49,7 +64,7 @@ internal static partial class DirectoryInspector
                 && !Directory.EnumerateFileSystemEntries(entry).Any()
             );
 
-    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be set aside by a rename, so
+    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be set aside by a hard link, so
     /// the push first checks that there is room to copy them.</summary>
     public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;
 
@@ -66,8 +81,7 @@ internal static partial class DirectoryInspector
     private static bool IsMountPoint(string directory)
     {
         var real = FileFacts.RealPath(directory);
-        return ChangeTimes.Status(Encoding.UTF8.GetBytes(real + '\0')) is { IsMountRoot: true }
-            || FileFacts.Of(real)?.Device != FileFacts.Of($"{real}/..")?.Device;
+        return new Tree(real).IsMountRoot || FileFacts.Of(real)?.Device != FileFacts.Of($"{real}/..")?.Device;
     }
 
     /// <summary>Whether the directory's file system can store ACLs and extended attributes.</summary>

@@ -3,7 +3,7 @@ using Drcm.Node.History.Metrics;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
 
-namespace Drcm.Node.Replicas.Directories;
+namespace Drcm.Node.Replicas.Directories.Sending;
 
 /// <summary>Metrics of pushes, the rsync runs that replicate directories, so that monitoring can detect failures and
 /// stale copies. They are read at each scrape. A directory and target without a push since the daemon's start have no

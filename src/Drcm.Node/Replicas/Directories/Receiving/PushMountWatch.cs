@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Drcm.Node.Host.Clock;
+using Drcm.Node.Replicas.Directories.Trees;
 
-namespace Drcm.Node.Replicas.Directories;
+namespace Drcm.Node.Replicas.Directories.Receiving;
 
 /// <summary>Ends an incoming push (an rsync run from another node) when a file system is mounted or unmounted in its
 /// directory. The push was allowed for the files that were there before. rsync replaces and deletes files only at its

@@ -1,13 +1,13 @@
-using System.Collections.Concurrent;
 using Drcm.Consensus.Transport;
 using Drcm.Node.Peers.Requests;
+using Drcm.Node.Replicas.Directories.Trees;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 
-namespace Drcm.Node.Replicas.Directories;
+namespace Drcm.Node.Replicas.Directories.Receiving;
 
 /// <summary>The receiving side of directory replication. It allows a push (an incoming rsync run) only if its own
 /// cluster state shows the sender as the owner, and the lineages show that no local changes are lost (unless an
@@ -49,10 +49,6 @@ internal sealed class PushReceiver
         Call.Serve(peers, AnswerOrRefuseAsync, why => Refusal(why));
     }
 
-    /// <summary>The lists that scripts have pushed to this node since its daemon started. Before a resource of such a
-    /// list starts here, <c>Replicator</c> checks its directories for local changes.</summary>
-    public ConcurrentDictionary<CopyName, NodePair> Lists { get; } = new();
-
     /// <summary>Sends a request to another node. An unreachable node or an invalid answer yields a refusal, not an
     /// exception.</summary>
     public async Task<PeerAnswer> AskAsync(NodeId node, PeerQuestion question, CancellationToken cancellationToken)
@@ -67,11 +63,8 @@ internal sealed class PushReceiver
         }
     }
 
-    /// <summary>Asks the receiver whether the push of a directory may begin, and where replaced files are set aside.
-    /// For a receiver of an earlier release, this node decides: all replaced files are kept until one push under its
-    /// token is complete.</summary>
-    /// <returns>In <see cref="PeerAnswer.Aside"/>, a new folder for each push, so that none overwrites what another
-    /// one has kept.</returns>
+    /// <summary>Asks the receiver whether a push may begin, and where replaced files are set aside. One below feature
+    /// level 5 does not know that, so this node chooses the folder.</summary>
     public async Task<PeerAnswer> AskToBeginAsync(
         NodeId node,
         PeerQuestion question,
@@ -79,30 +72,11 @@ internal sealed class PushReceiver
     )
     {
         var permission = await AskAsync(node, question, cancellationToken);
-        if (permission.WhyNot.Length > 0)
-            return permission;
-        // A receiver of an earlier release accepts an empty lineage only if it has none, and a single token if that is
-        // its newest.
-        var mustChooseAsideFolder =
-            !permission.IsJudged
-            && (question.IsNewList || await AcceptsLineageAsync("") || !await AcceptsLineageAsync($"{question.Token}"));
-        if (mustChooseAsideFolder)
-            permission = permission with
-            {
-                Aside = AsideRule.FolderOf(question.Directory, new LogIndex(question.Token)),
-            };
-        var now = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
-        return permission.Aside.Length == 0
-            ? permission
-            : permission with
-            {
-                Aside = $"{permission.Aside}/{now}-{CopyRecords.NewName()}",
-            };
-
-        async Task<bool> AcceptsLineageAsync(string lineage) =>
-            (await AskAsync(node, question with { Lineage = lineage, IsOverwriting = false }, cancellationToken))
-                .WhyNot
-                .Length == 0;
+        var folder =
+            permission.IsJudged || question.Directory.Length == 0
+                ? permission.Aside
+                : KeepRule.FolderOf(question.Directory, new(question.Token));
+        return folder.Length == 0 ? permission : permission with { Aside = $"{folder}/{PeerAnswer.NewSubfolder()}" };
     }
 
     private async Task<PeerAnswer> AnswerOrRefuseAsync(
@@ -146,12 +120,18 @@ internal sealed class PushReceiver
             !question.IsOverwriting && CopyRule.WhyNot(from, senderLineage, _self, _history.Of(name)) is { } lostChanges
         )
             return Refusal($"{lostChanges}; compare the two copies, then overwrite that one with {name.Overwriting}");
-        if (name.IsList && Lists.Count < Replicator.ListsMax)
-            Lists[name] = new NodePair(new NodeId(question.Primary), new NodeId(question.Backup));
         var place = new CopyPlace(name, question.Directory, question.Rules);
+        if (place.Directory.Length > 0 && !ReplicationDefinition.IsName(question.Line) && !question.IsDirectoryDone)
+            return Refusal("a question that makes no sense");
         if (question.IsDone || question.IsDirectoryDone)
-            return await Task.Run(() => RecordCompletion(question, place, senderLineage), cancellationToken);
-        if (row is not null && DirectoryCheck.WhyNotTarget(row) is { } unfit)
+            return await Task.Run(() => RecordCompletion(from, question, place, senderLineage), cancellationToken);
+        if (question.Step == PushStep.Judge)
+            return new(
+                "",
+                "",
+                Fates: await Task.Run(() => _received.Judge(place, from, question, senderLineage), cancellationToken)
+            );
+        if (row is not null && DirectoryCheck.WhyNot(row) is { } unfit)
             return Refusal($"{_self}: {unfit}");
         // Pushes that this node started as the owner, or received under an earlier token, must end.
         if (!await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken))
@@ -159,45 +139,45 @@ internal sealed class PushReceiver
         var (gate, key) = (PushGates.Receiving(name), PushGates.KeyOf(token, _self));
         if (!await _gates.CloseAsync(gate, key, cancellationToken))
             return Refusal($"{_self} cannot end an earlier push to it");
+        _ = await _gates.CloseAsync(PushGates.Scanning(name), key, cancellationToken);
         var mounts = place.Directory.Length > 0 ? PushMountWatch.MountsOf(place) : null;
-        var permission = await Task.Run(() => Begin(from, question, place), cancellationToken);
-        if (permission.WhyNot.Length > 0)
-            return permission;
-        // Reading the tree takes time, in which this node may have become the owner.
+        var (answer, permit) = await Task.Run(() => Begin(from, question, place), cancellationToken);
+        if (answer.WhyNot.Length > 0)
+            return answer;
+        // That takes time, in which this node may have become the owner.
         if (_history.Of(name).Newest > token)
             return Refusal($"{_self} has become the owner");
-        permission = permission with { Lock = _gates.Open(gate, key) };
-        if (mounts is not null && permission.Aside.Length == 0)
+        if (mounts is not null && permit is not null && (answer.Aside.Length == 0 || question.Step == PushStep.Kept))
             _mounts.Begin(place, mounts);
         else if (mounts is not null)
             _mounts.End(name);
-        return permission;
+        return answer with
+        {
+            Lock = permit is null ? "" : _gates.OpenForPushes(place, key, permit),
+            ScanLock = _gates.OpenForScans(name, key),
+        };
     }
 
-    private PeerAnswer Begin(NodeId from, PeerQuestion question, CopyPlace place)
+    /// <summary>Scripts of earlier releases get the gate with their first question, which names no directory.</summary>
+    private (PeerAnswer Answer, Permit? Permit) Begin(NodeId from, PeerQuestion question, CopyPlace place)
     {
-        if (!question.SetsAside)
-            return new PeerAnswer(_received.WhyNotWithoutKeeping(place.Name, from, question.IsOverwriting) ?? "", "");
-        if (place.Directory.Length == 0)
-            return new PeerAnswer("", "", IsJudged: true);
-        return CopyVersion.ParseAll(question.Versions) is { IsEmpty: false } offered
-            ? _received.Begin(place, from, offered, question)
-            : Refusal("a question that makes no sense");
+        var whyNot = question.SetsAside
+            ? null
+            : _received.WhyNotWithoutKeeping(place.Name, from, question.IsOverwriting);
+        return whyNot is not null ? (Refusal(whyNot), null)
+            : place.Directory.Length == 0 ? (new("", "", IsJudged: question.SetsAside), DataSafety.Covered(""))
+            : question.Step == PushStep.Kept ? _received.Accept(place, from, question)
+            : _received.Begin(place, from, question);
     }
 
-    private PeerAnswer RecordCompletion(PeerQuestion question, CopyPlace place, CopyLineage senderLineage)
+    private PeerAnswer RecordCompletion(NodeId from, PeerQuestion question, CopyPlace place, CopyLineage senderLineage)
     {
         _mounts.End(place.Name);
-        var aside = question.IsDirectoryDone
-            ? _received.Complete(place, new LogIndex(question.Token), question.HasLateWrites)
-            : "";
         if (_history.Of(place.Name).Newest.Value > question.Token)
             return Refusal($"{_self} has become the owner");
+        var aside = question.IsDirectoryDone ? _received.Complete(place, from, question) : "";
         if (question.IsDone)
-        {
-            _history.Records.MarkComplete(place.Name);
             _history.SetLineage(place.Name, senderLineage);
-        }
         return new PeerAnswer("", "", IsJudged: true, aside);
     }
 

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Configuration.Model;
 
-namespace Drcm.Node.Replicas.Directories;
+namespace Drcm.Node.Replicas.Directories.Sending;
 
 /// <summary>Results of this node's pushes: the newest to each node, counters for the metrics, and which results the log
 /// does not have yet. Thread-safe.</summary>
@@ -13,7 +12,7 @@ internal sealed class PushResults
     private readonly ConcurrentDictionary<(string Name, NodeId To), PushResult> _newest = new();
     private readonly ConcurrentDictionary<
         (string Name, NodeId To),
-        (LogIndex Token, LogIndex Epoch, string Text)
+        (LogIndex Token, LogIndex Epoch, bool IsComplete, string Text)
     > _reported = new();
     private readonly ConcurrentDictionary<(string Name, PushOutcome Outcome), long> _counts = new();
     private readonly ConcurrentDictionary<(string Name, NodeId To), TimeSpan> _completeAt = new();
@@ -38,21 +37,24 @@ internal sealed class PushResults
     /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or
     /// since the other node came up; a failure with a new reason; a new warning; and the last one of a handover. A
     /// cancelled push (<c>Ended</c>) is never reported.</returns>
-    public bool Add(ReplicationDefinition row, PushResult result, PushOptions options, LogIndex epoch)
+    public bool Add(string name, NodeId to, PushResult result, LogIndex epoch, bool isLast)
     {
-        var key = (row.Name, result.To);
+        var key = (name, to);
         _newest[key] = result;
-        _counts.AddOrUpdate((row.Name, result.Outcome), 1, (_, count) => count + 1);
+        _counts.AddOrUpdate((name, result.Outcome), 1, (_, count) => count + 1);
         if (result.Outcome == PushOutcome.Ended)
             return false;
-        var text = result.Outcome == PushOutcome.Complete ? result.Warning : result.Detail;
-        if (result.Outcome == PushOutcome.Complete)
+        var isComplete = result.Outcome == PushOutcome.Complete;
+        if (isComplete)
             _completeAt[key] = result.EndedAt;
-        var isNews =
-            options.IsHandover
-            || !_reported.TryGetValue(key, out var reported)
-            || reported != (result.Token, epoch, text);
-        _reported[key] = (result.Token, epoch, text);
-        return isNews;
+        var (known, news) = (
+            _reported.GetValueOrDefault(key),
+            (result.Token, epoch, isComplete, Text: isComplete ? result.Warning : result.Detail)
+        );
+        // A push that sends nothing cannot repeat a warning.
+        if (!isLast && (known == news || (isComplete && known with { Text = "" } == news)))
+            return false;
+        _reported[key] = news;
+        return true;
     }
 }

@@ -1,0 +1,164 @@
+using System.Security.Cryptography;
+using Drcm.Node.Host.Clock;
+using Drcm.Node.Host.Files;
+using Drcm.Node.Replicas.Directories.Trees;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Directories;
+
+namespace Drcm.Node.Replicas.Directories;
+
+/// <summary>What this node knows about its copy of one directory: the <see cref="CopyRecord"/> in the spool, and the
+/// <see cref="CopyLine"/> in <c>run_dir</c>. Thread-safe.</summary>
+internal sealed class LocalCopy(string directory, CopyRecord stored, string folder, string runDir, string key)
+{
+    /// <summary>A stamp is stored only after a flush of the file system, which is not free.</summary>
+    private static readonly TimeSpan FlushInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>The stamp of a copy that gets no files is stored when it is so much newer.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(5);
+
+    private readonly Lock _lock = new();
+    private CopyRecord _stored = stored;
+    private CopyLine? _line = BestEffort.Read(
+        () => CopyLine.Parse(File.ReadAllText(CopyHistory.RunFileOf(runDir, key))),
+        null
+    );
+    private TimeSpan _flushAt;
+
+    public string Directory => directory;
+
+    public CopyRecord Record { get; private set; } = stored;
+
+    /// <summary>The push to it that has begun, and is not complete; null: there is none.</summary>
+    public (string Line, bool IsLast)? Incoming { get; private set; }
+
+    public bool NeedsFlush =>
+        MonotonicClock.Now >= _flushAt
+        && (
+            (Record.IsFinal, Record.Stamp with { Through = 0 }) != (_stored.IsFinal, _stored.Stamp with { Through = 0 })
+            || Record.Stamp.Through - _stored.Stamp.Through > IdleInterval.Ticks
+        );
+
+    public static string NewName() => RandomNumberGenerator.GetHexString(16, lowercase: true);
+
+    /// <summary>The line under which this node pushes now. A full spool must not prevent that.</summary>
+    /// <param name="mayBeEmptied">The deletions that have emptied the directory are ordinary changes.</param>
+    public CopyLine Own(LogIndex token, DirectoryFacts facts, string revision, bool mayBeEmptied)
+    {
+        var isEmptied = !mayBeEmptied && DirectoryInspector.HasNoFiles(directory);
+        lock (_lock)
+        {
+            var line = CopyLine.Of(_line, Record, token, facts, revision, NewName()).Seeing(isEmptied, NewName());
+            Hold(line);
+            // An empty directory in a new place may be a missing mount, which must not become the known place.
+            if (!facts.IsEmpty || Record.Place == facts.Place)
+                Note(Record.Writing(line, facts));
+            return line;
+        }
+    }
+
+    /// <summary>Ends the line if the directory is empty, so that the next push keeps what it replaces.</summary>
+    public void Look() =>
+        ChangeLine(line =>
+            line.Seeing(BestEffort.Read(() => DirectoryInspector.HasNoFiles(directory), true), NewName())
+        );
+
+    public void ChangeLine(Func<CopyLine, CopyLine?> change)
+    {
+        lock (_lock)
+            Hold(_line is null ? null : change(_line));
+    }
+
+    /// <summary>Notes that the resource has stopped in order, after <see cref="Own"/>.</summary>
+    public void Stopping(LogIndex token, long now)
+    {
+        lock (_lock)
+        {
+            if (Record.Token == token)
+                Note(Record.Stopping(now));
+            Hold(_line is { IsIdle: false } ? _line with { IsIdle = true, Began = now } : _line);
+        }
+    }
+
+    /// <summary>Notes that another node begins to push.</summary>
+    public void Receiving(string line, bool isLast)
+    {
+        lock (_lock)
+        {
+            Incoming = (line, isLast);
+            Hold(null);
+        }
+    }
+
+    /// <exception cref="IOException">The record is not on disk.</exception>
+    public void Accept(LogIndex token, string line, DirectoryFacts facts)
+    {
+        lock (_lock)
+            Record = Store(Record.Accepting(token, line, facts));
+    }
+
+    public void Received(CopyStamp stamp, DirectoryFacts facts)
+    {
+        lock (_lock)
+        {
+            Record = Record.Received(stamp, Incoming?.IsLast == true, facts.Now);
+            if (Record.IsFinal)
+                Hold(CopyLine.Handed(Record, facts));
+            Incoming = null;
+        }
+    }
+
+    /// <summary>Stores the stamp, after the files that it stands for. It may take long.</summary>
+    public void Flush()
+    {
+        var (record, before) = (Record, _stored);
+        _flushAt = MonotonicClock.Now + FlushInterval;
+        DirectoryInspector.Flush(directory);
+        lock (_lock)
+        {
+            if (ReferenceEquals(_stored, before))
+                _ = Store(record);
+        }
+    }
+
+    /// <summary>For a push of a release that leaves no record.</summary>
+    /// <exception cref="IOException">The record is still on disk.</exception>
+    public void Forget()
+    {
+        lock (_lock)
+        {
+            DurableFile.Delete(Path.Combine(folder, key));
+            Record = _stored = CopyRecord.None;
+            Hold(null);
+        }
+    }
+
+    /// <summary>An owner's record is only needed to spare its files a needless setting aside.</summary>
+    private void Note(CopyRecord record)
+    {
+        if (record != Record)
+            BestEffort.Do(() => Store(Record = record));
+    }
+
+    private CopyRecord Store(CopyRecord record)
+    {
+        System.IO.Directory.CreateDirectory(folder);
+        DurableFile.Replace(
+            Path.Combine(folder, key),
+            Encoding.UTF8.GetBytes($"{Uri.EscapeDataString(directory)}\n{record}")
+        );
+        return _stored = record;
+    }
+
+    /// <summary>A line that cannot be written ends with the daemon.</summary>
+    private void Hold(CopyLine? line)
+    {
+        if (line == _line)
+            return;
+        _line = line;
+        if (CopyHistory.RunFileOf(runDir, key) is var file && File.Exists(file))
+            File.Delete(file);
+        if (line is not null)
+            BestEffort.Do(() => CopyHistory.WriteRunFile(runDir, key, line.ToString()));
+    }
+}

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using Drcm.Node.Host.Scripts;
+using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status;
+
+namespace Drcm.Node.Replicas.Directories.Sending;
+
+/// <summary>A list of directories, as its script has last named it.</summary>
+/// <param name="User">The account that has run the script.</param>
+/// <param name="IsShared">The list has directories that either node pushes while it is active.</param>
+internal sealed record ListUse(NodePair Pair, string User, bool IsShared)
+{
+    /// <summary>Changes with each edit of the list; empty: not known.</summary>
+    public string Revision { get; init; } = "";
+
+    /// <summary>The newest order for each of its directories.</summary>
+    public ConcurrentDictionary<string, PushOrder> Orders { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>The directories that were named since the last complete run ended.</summary>
+    public ConcurrentDictionary<string, bool> Named { get; init; } = new(StringComparer.Ordinal);
+
+    /// <summary>Why a directory of the present run was not pushed; null: no such reason is known.</summary>
+    public string? Failure { get; set; }
+}
+
+/// <summary>The scripts <c>file_system_sync/sync_LIST.sh</c> that have run since the boot. The daemon runs them itself
+/// when the other node returns, and before a planned move, so that neither waits for cron.</summary>
+internal sealed class ListScripts(string configurationDirectory, string runDir, PushTools tools)
+{
+    /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
+    public const int ListsMax = 64;
+
+    private const string Prefix = "script-";
+
+    public ConcurrentDictionary<string, ListUse> All { get; } =
+        new(BestEffort.Read(() => Read(CopyHistory.RunFileOf(runDir, "")), []), StringComparer.Ordinal);
+
+    /// <summary>Notes a request of a script.</summary>
+    /// <param name="isFirst">It begins a run. Cron may do that while the last run still pushes.</param>
+    public ListUse Asking(SyncRequest request, NodePair pair, string user, bool isFirst)
+    {
+        var known = All.GetValueOrDefault(request.Name);
+        if (known is not null && !isFirst)
+            return known;
+        var use = new ListUse(pair, user, request.IsShared) { Revision = isFirst ? request.Rules : "" };
+        var text = $"{pair.Primary}\n{pair.Backup}\n{user}\n{use.IsShared}\n";
+        BestEffort.Do(() => CopyHistory.WriteRunFile(runDir, Prefix + request.Name, text));
+        return All[request.Name] = known is null ? use : use with { Orders = known.Orders, Named = known.Named };
+    }
+
+    /// <returns>Null: it is complete. Otherwise why it is not.</returns>
+    public async Task<string?> RunAsync(
+        string list,
+        ResourceId follows,
+        LogIndex token,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var script = Path.Combine(configurationDirectory, "file_system_sync", $"sync_{list}.sh");
+        if (!File.Exists(script))
+            return $"there is no {script}; give the script of the list that name";
+        if (!All.TryGetValue(list, out var use))
+            return $"sync_{list}.sh has not run on {tools.Self} since its boot; run it";
+        var call = new ScriptCall
+        {
+            Resource = follows,
+            Action = ScriptAction.Push,
+            Context = new(tools.Self, token, $"push of {list} before {follows} moves"),
+            Words = [ShellWords.Quoted(script)],
+            RunAs = new(use.User, ""),
+            Timeout = limit,
+        };
+        var result = await tools.RunAsync(call, cancellationToken);
+        return result.Succeeded ? null
+            : result.TimedOut ? $"sync_{list}.sh was not complete after {limit.TotalSeconds:0} s"
+            : WhyFailed(list);
+    }
+
+    public string WhyFailed(string list) =>
+        All.GetValueOrDefault(list)?.Failure ?? $"sync_{list}.sh has failed; journalctl -t drcm-sync says why";
+
+    private static KeyValuePair<string, ListUse>[] Read(string folder) =>
+        [
+            .. from path in Directory.GetFiles(folder, $"{Prefix}*")
+            let lines = File.ReadAllLines(path)
+            where lines.Length >= 4
+            let use = new ListUse(new(new(lines[0]), new(lines[1])), lines[2], lines[3] == bool.TrueString)
+            select KeyValuePair.Create(Path.GetFileName(path)[Prefix.Length..], use),
+        ];
+}
