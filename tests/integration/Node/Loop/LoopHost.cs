@@ -96,7 +96,7 @@ internal sealed class LoopHost : IAsyncDisposable
             CatchUp: new CatchUpRunner(run, boot, self, runner, groups, _logs),
             Replicator: new Replicator(
                 self,
-                new CopyHistory(spool),
+                new CopyHistory(spool, run),
                 new PushGates(run, ""),
                 TimeProvider.System,
                 NullLogger<Replicator>.Instance

@@ -89,7 +89,7 @@ public sealed class ConfinementTests
         const string date = "20270104-120000";
         string[] endings =
         [
-            AsideRule.FolderOf("", new LogIndex(57)),
+            KeepRule.FolderOf("", new LogIndex(57)),
             $".{BaseBackup.New}{date}",
             $".{KeptData.Replaced}{date}",
             $".{KeptData.Diverged}2-3000000",

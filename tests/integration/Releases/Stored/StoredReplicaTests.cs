@@ -74,7 +74,7 @@ public sealed class StoredReplicaTests : IDisposable
             new SlotId(new ResourceId(ResourceKind.Service, "site"), new NodeId("n1"))
         ];
 
-        var lineage = new CopyHistory(sample.SpoolOf("n2")).Of(new CopyName("site", IsList: false));
+        var lineage = new CopyHistory(sample.SpoolOf("n2"), _files.Root).Of(new CopyName("site", IsList: false));
 
         Assert.Equal((new NodeId("n2"), slot.Token), (slot.Owner, lineage.Newest));
     }
@@ -93,16 +93,16 @@ public sealed class StoredReplicaTests : IDisposable
 
     /// <summary>A record that cannot be read would make the next push set files aside.</summary>
     [Fact]
-    public void CopyRecords_OfTheOwner_NameTheDirectoryAndItsVersion()
+    public void CopyRecords_OfTheOwner_NameTheDirectoryAndItsLine()
     {
         var sample = StoredSample.Unpack(StoredSample.FifthDatabase, _files.Root);
 
-        var (directory, record) = Assert.Single(
-            new CopyHistory(sample.SpoolOf("n2")).Records.All(new CopyName("site", IsList: false))
+        var copy = Assert.Single(
+            new CopyHistory(sample.SpoolOf("n2"), _files.Root).Records.All(new CopyName("site", IsList: false))
         );
 
-        Assert.Equal("/tmp/drcm-stored/host/site", directory);
-        Assert.NotEmpty(record.AtLeast);
+        Assert.Equal("/tmp/drcm-stored/host/site", copy.Directory);
+        Assert.Matches("^[0-9a-f]{16}$", copy.Record.FormerLine?.Name);
     }
 
     private static string PathOf(StoredSample sample, string node, string name) =>

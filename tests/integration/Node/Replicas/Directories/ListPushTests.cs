@@ -1,20 +1,16 @@
-using Drcm.Consensus.Transport;
 using Drcm.Integration.Tests.Node.Host.Scripts;
-using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
-using Drcm.Node.Host.Scripts;
+using Drcm.Node.Peers.Requests;
 using Drcm.Node.Replicas.Directories;
-using Drcm.Node.Spool.Safety;
-using Drcm.Node.Spool.Storage;
+using Drcm.Node.Replicas.Directories.Receiving;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
-using Drcm.TestHosts;
-using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
@@ -53,42 +49,17 @@ public sealed class ListPushTests : IDisposable
     private static readonly ClusterDefinition Definition = CmConfigReader.Read(Configuration).Definition!;
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly Wire _wire = new();
-    private readonly CopyHistory _ownBook;
+    private readonly List<ReportPush> _reported = [];
     private readonly CopyHistory _otherBook;
     private readonly Replicator _replicator;
     private ClusterState _state = State(SlotPhase.Started);
-    private int _looks;
 
     public ListPushTests()
     {
-        _ownBook = new CopyHistory(_directory.Make("a"));
-        _otherBook = new CopyHistory(_directory.Make("b"));
-        var runner = new ScriptRunner();
-        var gates = new PushGates(_directory["a"], "");
-        _replicator = new Replicator(A, _ownBook, gates, TimeProvider.System, NullLogger<Replicator>.Instance);
-        var safety = new DataSafety(_directory.Root);
-        _ = new PushReceiver(B, _wire, _otherBook, new PushGates(_directory["b"], ""), safety, Look);
-        _replicator.Connect(
-            Look,
-            (_, _) => Task.FromResult(true),
-            new PushReceiver(A, new Wire { Other = _wire }, _ownBook, gates, safety, Look),
-            null!,
-            new ListScripts(
-                A,
-                _directory.Root,
-                runner,
-                new StartedGroups(_directory.Root, isSameBoot: false),
-                new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System)
-            )
-        );
-        _replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
-
-        Task<ClusterState> Look()
-        {
-            Interlocked.Increment(ref _looks);
-            return Task.FromResult(_state);
-        }
+        var (wire, other) = (new Wire(), _directory.Make("b"));
+        _otherBook = new CopyHistory(other, _directory.Make("run-b"));
+        _ = new PushReceiver(B, wire, _otherBook, new(other, ""), new(other), () => Task.FromResult(_state));
+        _replicator = LoneReplicator.Of(_directory, () => _state, new Wire { Other = wire }, _reported);
     }
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -131,64 +102,65 @@ public sealed class ListPushTests : IDisposable
         await AskAsync(ControlProtocol.SyncBegin, Request);
         _state = State(SlotPhase.Revoked);
 
-        var before = _looks;
-        var jobs = _replicator.HandOverAsync(Stop(Jobs, 6), Test);
-        await Wait.UntilAsync(() => jobs.IsCompleted || Volatile.Read(ref _looks) >= before + 4, Test);
-        Assert.False(jobs.IsCompleted || File.Exists(_directory["pushed"]), "pushed while the address was still there");
-        await _replicator.HandOverAsync(Stop(Web, 7), Test);
-        await jobs;
+        Assert.Equal([Web], await _replicator.AfterStopAsync(Stop(Jobs, 6), Test));
+        Assert.False(File.Exists(_directory["pushed"]), "pushed while the address was still there");
+        Assert.Equal([], await _replicator.AfterStopAsync(Stop(Web, 7), Test));
 
         Assert.Equal("push 7\n", await File.ReadAllTextAsync(_directory["pushed"], Test));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task HandOver_RowRunsOutOfTime_IsReportedAsAFailure(bool isBehindAnotherPush)
+    [Fact]
+    public async Task AfterStop_RowRunsOutOfTime_IsReportedAsAFailure()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/rsync") && File.Exists("/usr/bin/ssh"), "needs rsync and ssh");
-        var row = $"www, ip:web, {_directory.Make("www")}, mirror, handover=600, key={_directory.Write("id", "")}";
-        _directory.Write("www/file", "");
-        var definition = CmConfigReader.Read($"{Configuration}\n[CM_REPLICATION]\n{row}").Definition!;
-        var state = Task.FromResult(State(SlotPhase.Revoked) with { Definition = definition });
-        var (clock, gates, silent) = (new ManualTimers(), new PushGates(_directory["a"], ""), new Wire());
+        var (clock, silent, isAsked) = (new ManualTimers(), new Wire(), new TaskCompletionSource());
         silent.Serve(0, async (_, cancelled) =>
         {
+            isAsked.SetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, cancelled);
             return default;
         });
-        var safety = new DataSafety(_directory.Root);
-        var receiver = new PushReceiver(A, new Wire { Other = silent }, _ownBook, gates, safety, () => state);
-        var reported = new List<(bool IsComplete, string Detail)>();
-        using var replicator = new Replicator(A, _ownBook, gates, clock, NullLogger<Replicator>.Instance);
-        replicator.Connect(
-            () => state,
-            (push, cancelled) =>
-            {
-                cancelled.ThrowIfCancellationRequested();
-                reported.Add((push.IsComplete, push.Detail));
-                return Task.FromResult(true);
-            },
-            receiver,
-            new Pusher(A, _ownBook, receiver, null!, null!, null!, clock),
-            null!
+        _state = State(SlotPhase.Revoked) with
+        {
+            Definition = WithRow($"handover=600, key={_directory.Write("id", "")}"),
+        };
+        using var replicator = LoneReplicator.Of(
+            _directory,
+            () => _state,
+            new Wire { Other = silent },
+            _reported,
+            clock
         );
-        replicator.Follow(new LogIndex(1), definition);
-        replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
-        _ownBook.Writing(new CopyName("www", IsList: false), new LogIndex(7));
+        new CopyHistory(_directory["a"], "").Writing(new("www", IsList: false), new(7));
 
-        var earlier = isBehindAnotherPush ? replicator.HandOverAsync(Stop(Web, 7), Test) : Task.CompletedTask;
-        var last = replicator.HandOverAsync(Stop(Web, 7), Test);
+        var last = replicator.AfterStopAsync(Stop(Web, 7), Test);
+        await isAsked.Task.WaitAsync(Test);
         clock.Fire(TimeSpan.FromSeconds(600));
         await last;
 
         const string why = "it was not complete after 600 s; raise handover in [CM_REPLICATION]";
-        Assert.Equal((false, $"last push before the handover: {why}"), Assert.Single(reported));
-        replicator.LeaseMoved(null);
-        await earlier;
+        Assert.Equal(
+            [(false, $"last push before the handover: {why}")],
+            _reported.Select(r => (r.IsComplete, r.Detail))
+        );
     }
 
-    /// <summary>A receiver sets aside what a push replaces, unless the push includes the receiver's version.</summary>
+    [Fact]
+    public async Task Run_KeyIsNotThere_RefusedWithTheRemedy()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/rsync") && File.Exists("/usr/bin/ssh"), "needs rsync and ssh");
+        _state = _state with { Definition = WithRow($"key={_directory["id"]}, user=backup") };
+
+        var answers = await _replicator.AnswerAsync(ControlProtocol.SyncRun, new("www"), 0, Test);
+
+        Assert.Equal(
+            $"the key {_directory["id"]} does not exist; create it with ssh-keygen, and add its public key to "
+                + "authorized_keys of backup on the other nodes",
+            Assert.Single(answers).Sync!.Detail
+        );
+    }
+
+    /// <summary>A receiver keeps all that the first push of a new line replaces.</summary>
     [Theory]
     [InlineData("www, ip:web", "# www, ip:web", false)]
     [InlineData("www, ip:web", "www, cron:jobs", false)]
@@ -197,106 +169,77 @@ public sealed class ListPushTests : IDisposable
     [InlineData(", mirror", ", mirror, exclude=mine", false)]
     [InlineData("nodename = b", "nodename = c", false)]
     [InlineData(", mirror", ", mirror, every=77", true)]
-    public async Task Run_AfterAnEditAndItsRollback_IncludesNoVersionIfAFileWasLeftOut(
+    public async Task Run_AfterAnEditAndItsRollback_BeginsANewLineIfAFileWasLeftOut(
         string text,
         string edit,
-        bool isIncluded
+        bool isSame
     )
     {
+        Assert.SkipUnless(File.Exists("/usr/bin/rsync") && File.Exists("/usr/bin/ssh"), "needs rsync and ssh");
         var file = $"{Configuration}\n[CM_REPLICATION]\nwww, ip:web, {_directory.Make("www")}, mirror";
-        var definition = CmConfigReader.Read(file).Definition!;
-        var (place, token) = (CopyPlace.Of(definition.Replications[0]), new LogIndex(7));
+        var (refusing, lines) = (new Wire(), new HashSet<string>(StringComparer.Ordinal));
+        new PeerCall<PeerQuestion, PeerAnswer>(0, PushJson.Default.PeerQuestion, PushJson.Default.PeerAnswer).Serve(
+            refusing,
+            (_, question, _) => Task.FromResult(new PeerAnswer($"{lines.Add(question.Line)}", ""))
+        );
         _directory.Write("www/file", "");
-        // Without a target, no rsync starts.
-        _state = _state with { Definition = definition, Nodes = _state.Nodes.Remove(B) };
-        _replicator.Follow(new LogIndex(1), definition);
-        _ownBook.Writing(place.Name, token);
-        _ = _ownBook.Records.Pushing(place, token);
-        var pushed = _ownBook.Records.Of(place)!.AtLeast[^1];
+        _state = _state with { Definition = CmConfigReader.Read(file).Definition };
+        using var replicator = LoneReplicator.Of(_directory, () => _state, new Wire { Other = refusing });
+        _ = await replicator.AnswerAsync(ControlProtocol.SyncRun, new("www"), 0, Test);
 
-        var edited = CmConfigReader.Read(file.Replace(text, edit, StringComparison.Ordinal)).Definition!;
-        _replicator.Follow(new LogIndex(2), edited);
-        _replicator.Follow(new LogIndex(3), definition);
-        _ = await _replicator.AnswerAsync(ControlProtocol.SyncRun, Request with { Name = "www" }, 0, Test);
+        replicator.Follow(CmConfigReader.Read(file.Replace(text, edit, StringComparison.Ordinal)).Definition!);
+        replicator.Follow(_state.Definition!);
+        _ = await replicator.AnswerAsync(ControlProtocol.SyncRun, new("www"), 0, Test);
 
-        Assert.Equal(isIncluded, _ownBook.Records.Of(place)!.AtLeast.Any(version => version.Includes(pushed)));
+        Assert.Equal(isSame ? 1 : 2, lines.Count);
     }
 
-    /// <param name="before">Indexes of the configurations that the daemon sees before its restart.</param>
-    /// <param name="after">The same after it.</param>
+    /// <summary>A script of feature level 5 asks for each directory, and runs rsync itself.</summary>
     [Theory]
-    [InlineData(new[] { 1 }, new[] { 1 }, true)]
-    [InlineData(new[] { 1, 2 }, new[] { 2, 3, 4 }, true)]
-    [InlineData(new[] { 1 }, new[] { 3 }, false)]
-    [InlineData(new[] { 1 }, new[] { 3, 4 }, false)]
-    public void EndRuns_DaemonHasMissedAnApply_RowIncludesNoVersion(int[] before, int[] after, bool isIncluded)
-    {
-        var file = $"{Configuration}\n[CM_REPLICATION]\nwww, ip:web, {_directory.Make("www")}, mirror";
-        var definition = CmConfigReader.Read(file).Definition!;
-        var place = CopyPlace.Of(definition.Replications[0]);
-        _ = _ownBook.Records.Pushing(place, new LogIndex(7));
-
-        foreach (var indexes in new[] { before, after })
-        {
-            var rows = new ChangedRows(new CopyHistory(_directory["a"]));
-            foreach (var index in indexes)
-                rows.Follow(new LogIndex(index), definition);
-            rows.EndRuns();
-        }
-
-        Assert.Equal(isIncluded, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
-    }
-
-    /// <param name="steps">A run that fails has no end.</param>
-    [Theory]
-    [InlineData("begin push end begin push end begin", true)]
-    [InlineData("begin push begin push begin", true)]
-    [InlineData("begin push end begin end", false)]
-    [InlineData("begin push end begin begin", false)]
-    [InlineData("begin push begin end", false)]
-    public async Task Runs_OneLeavesADirectoryOut_ItIncludesNoVersion(string steps, bool isIncluded)
-    {
-        var place = new CopyPlace(List, _directory.Make("www"));
-        _directory.Write("www/file", "");
-        var request = Request with { SetsAside = true, User = Environment.UserName, Token = 7 };
-
-        foreach (var step in steps.Split(' '))
-        {
-            var command = step == "end" ? ControlProtocol.SyncEnd : ControlProtocol.SyncBegin;
-            var grant = await AskAsync(
-                command,
-                step == "push" ? request with { Directory = place.Directory } : request
-            );
-            Assert.True(grant.MayPush, grant.WhyNot);
-        }
-
-        Assert.Equal(isIncluded, !_ownBook.Records.Of(place)!.AtLeast.IsEmpty);
-    }
-
-    [Theory]
-    [InlineData(true, true, true)]
-    [InlineData(true, false, false)]
-    [InlineData(false, true, false)]
-    public async Task Begin_AfterARefusedRun_KeepsFilesOnlyIfTheyHaveChanged(
-        bool isRefused,
-        bool isChanged,
-        bool isKept
-    )
+    [InlineData("begin push done end begin", false)]
+    [InlineData("begin push end begin", true)]
+    [InlineData("begin push done end begin end begin", true)]
+    public async Task Begin_OlderScript_KeepsFilesUntilAPushIsCompleteAndAfterARunWithoutThem(string steps, bool isKept)
     {
         var run = Request with { SetsAside = true, User = Environment.UserName, Token = 7 };
         var push = run with { Directory = _directory.Make("www") };
         _directory.Write("www/file", "");
-        await AskAsync(ControlProtocol.SyncBegin, push);
-        await AskAsync(ControlProtocol.SyncEnd, push);
-        if (isChanged)
-            _otherBook.Records.Change(new CopyPlace(List, push.Directory), record => record with { QuietSince = 0 });
 
-        _state = isRefused ? _state with { Nodes = _state.Nodes.Remove(B) } : _state;
-        Assert.Equal(!isRefused, (await AskAsync(ControlProtocol.SyncBegin, run)).MayPush);
-        _state = State(SlotPhase.Started);
+        foreach (var step in steps.Split(' '))
+        {
+            var command = step is "end" or "done" ? ControlProtocol.SyncEnd : ControlProtocol.SyncBegin;
+            Assert.True((await AskAsync(command, step is "push" or "done" ? push : run)).MayPush);
+        }
 
-        var grant = await AskAsync(ControlProtocol.SyncBegin, push);
-        Assert.Equal((true, isKept), (grant.MayPush, grant.Aside.Length > 0));
+        Assert.Equal(isKept, (await AskAsync(ControlProtocol.SyncBegin, push)).Aside.Length > 0);
+    }
+
+    [Theory]
+    [InlineData(true, "False True Unlisted")]
+    [InlineData(false, "")]
+    public async Task End_ListOfBothNodesOrOfOne_OnlyTheFirstIsForTheLog(bool isShared, string expected)
+    {
+        var run = Request with { Token = 7, IsShared = isShared };
+        _state = _state with { Level = FeatureLevel.Sixth };
+
+        await AskAsync(ControlProtocol.SyncBegin, run);
+        await AskAsync(ControlProtocol.SyncEnd, run with { HasFailed = true });
+        await AskAsync(ControlProtocol.SyncEnd, run);
+        var known = new DirectoryState("list testfs", "", LogIndex.None, A, new(6)) { Pair = new(A, B) };
+        _state = isShared ? _state with { Directories = _state.Directories.Add(known.Name, known) } : _state;
+        await AskAsync(ControlProtocol.SyncBegin, run with { IsShared = false });
+
+        Assert.Equal(
+            expected,
+            string.Join(' ', _reported.Select(r => r.Source == default ? $"{r.IsComplete}" : $"{r.Source}"))
+        );
+    }
+
+    private ClusterDefinition WithRow(string keys)
+    {
+        var row = $"www, ip:web, {_directory.Make("www")}, mirror, {keys}";
+        _directory.Write("www/file", "");
+        return CmConfigReader.Read($"{Configuration}\n[CM_REPLICATION]\n{row}").Definition!;
     }
 
     private static ActionRequest Stop(ResourceId resource, long token) =>
@@ -307,7 +250,10 @@ public sealed class ListPushTests : IDisposable
             new SlotId(resource, A),
             new LogIndex(token),
             ""
-        );
+        )
+        {
+            Leaving = [Jobs, Web],
+        };
 
     private async Task<SyncGrant> AskAsync(string command, SyncRequest request) =>
         Assert.Single(await _replicator.AnswerAsync(command, request, Posix.EffectiveUser(), Test))
@@ -347,23 +293,5 @@ public sealed class ListPushTests : IDisposable
             _timers[dueTime] = () => callback(state);
             return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
         }
-    }
-
-    /// <summary>Sends requests directly to the handler of the other end.</summary>
-    private sealed class Wire : IPeerRequests
-    {
-        private Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>? _handler;
-
-        public Wire? Other { get; init; }
-
-        public ValueTask<ReadOnlyMemory<byte>> AskAsync(
-            string member,
-            byte kind,
-            ReadOnlyMemory<byte> request,
-            CancellationToken cancellationToken
-        ) => Other!._handler!(new PeerRequest("a", request), cancellationToken);
-
-        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
-            _handler = handler;
     }
 }

@@ -127,7 +127,7 @@ public sealed class ListSetAsideStories
         // A script of an earlier release cannot keep anything, so it may not push over unsent changes.
         await cluster.OnAsync(2, $"echo unsent >{Www}/index; mv {SyncCluster.Script} {SyncCluster.Script}.away");
         await cluster.MoveAsync(1);
-        said = await cluster.OnAsync(1, "drcm sync begin testfs node1 node2");
+        said = await cluster.OnAsync(1, "drcm sync begin testfs node1 node2 --shared");
         Assert.Contains("the scripts of node1 cannot set them aside", said, StringComparison.Ordinal);
         await cluster.OnAsync(1, SyncCluster.Script);
         Assert.Equal("index=unsent", await cluster.AsideAsync(2, Www));

@@ -1,12 +1,9 @@
 using Drcm.Integration.Tests.Node.Host.Scripts;
-using Drcm.Node.Host.Clock;
-using Drcm.Node.Replicas.Directories;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
-using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
@@ -52,15 +49,7 @@ public sealed class MisroutedPushTests
             ),
             Slots = ImmutableSortedDictionary<SlotId, SlotState>.Empty.Add(slot, started),
         };
-        using var replicator = new Replicator(
-            owner,
-            new CopyHistory(directory.Root),
-            new PushGates(directory.Root, ""),
-            TimeProvider.System,
-            NullLogger<Replicator>.Instance
-        );
-        replicator.Connect(() => Task.FromResult(state), (_, _) => Task.FromResult(true), null!, null!, null!);
-        replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
+        using var replicator = LoneReplicator.Of(directory, () => state);
 
         var answers = await replicator.AnswerAsync(
             ControlProtocol.SyncRun,

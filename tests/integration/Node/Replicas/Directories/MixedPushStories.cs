@@ -17,7 +17,7 @@ public sealed class MixedPushStories(EarlierReleases releases)
     [Fact]
     public async Task Upgrade_OwnerFirst_PushesGoOnAndNothingIsSetAside()
     {
-        await using var cluster = await StartAsync("");
+        await using var cluster = await StartAsync("", "1fe58019");
 
         await UpgradeAsync(cluster, 1);
         await cluster.OnAsync(1, $"echo 22 >{Www}/index");
@@ -27,6 +27,31 @@ public sealed class MixedPushStories(EarlierReleases releases)
         await cluster.UntilPushedAsync(1);
 
         Assert.Equal($"{Www} 333", await cluster.OnAsync(2, $"echo {Www}* $(cat {Www}/index)"));
+    }
+
+    [Fact]
+    public async Task Move_BetweenTheLastReleaseAndThis_SetsAsideOnlyWhatWasWrittenAfterTheStop()
+    {
+        await using var cluster = await StartAsync("", "1fe58019");
+        await UpgradeAsync(cluster, 2);
+        await cluster.UntilPushedAsync(1);
+
+        await cluster.MoveAsync(2);
+        await cluster.OnAsync(2, $"echo 22 >{Www}/index");
+        await cluster.UntilPushedAsync(2);
+        Assert.Equal($"{Www} 22", await cluster.OnAsync(1, $"echo {Www}* $(cat {Www}/index)"));
+
+        await cluster.OnAsync(2, $"echo 333 >{Www}/index");
+        await cluster.MoveAsync(1);
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(1, "drcm resource stop ip:front --wait");
+        await cluster.OnAsync(
+            1,
+            $"echo late >{Www}/late; drcm node standby node1; drcm resource start ip:front --wait"
+        );
+        await cluster.UntilPushedAsync(2);
+        Assert.Equal($"333 {Www}", await cluster.OnAsync(2, $"echo $(cat {Www}/index) {Www}*"));
+        Assert.Equal("late=late", await cluster.AsideAsync(1, Www));
     }
 
     [Fact]

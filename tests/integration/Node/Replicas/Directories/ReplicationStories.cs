@@ -115,7 +115,6 @@ public sealed class ReplicationStories
             $"echo 4 >{Directory}/fourth; rm {Directory}/second; echo 2 >{Listed}/second; {Script}",
             Test
         );
-        await UntilEventAsync(cluster, 1, "sync.failed", "could not push list testfs to node1");
         await one.PowerOnAsync(Test);
         await SyncHost.ShellAsync(
             one,

@@ -13,7 +13,7 @@ public sealed class SetAsideStories
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Push_NodeLostTheResourceWithoutALastPush_KeepsWhatItReplacesUntilOneIsComplete()
+    public async Task Push_NodeLostTheResourceWithoutALastPush_KeepsItsFilesBeforeTheFirstPush()
     {
         await using var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror, handover=0",
@@ -29,11 +29,11 @@ public sealed class SetAsideStories
         await cluster.MoveAsync(2);
         await cluster.UntilEventAsync("sync.failed", "node2 could not push www to node1");
         await cluster.Hosts.Daemons[0].KillAsync(Test);
-        await cluster.OnAsync(1, $"echo newer >{Www}/index; umount {Www}/unread; rmdir {Www}/unread");
+        await cluster.OnAsync(1, $"umount {Www}/unread; rmdir {Www}/unread");
         await cluster.Hosts.Daemons[0].StartAsync(Test);
         await cluster.UntilPushedAsync(2);
 
-        const string kept = "file=new folder/a=new index=new index=newer";
+        const string kept = "file=new folder/a=new index=new";
         Assert.Equal(kept, await cluster.AsideAsync(1, Www));
         Assert.Equal("700", await cluster.OnAsync(1, $"stat -c %a {Www}.drcm-aside-*"));
         await cluster.UntilEventAsync("data.set_aside", $"{Www}.drcm-aside-");

@@ -20,12 +20,14 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
     /// <param name="two">The same for node2.</param>
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
     /// <param name="three">Shell text for node3, which is then a second backup; null: it is a witness.</param>
+    /// <param name="more">Further sections, with a group that places the address.</param>
     public static async Task<SyncCluster> StartAsync(
         string row,
         string one,
         string two,
         string? program = null,
-        string? three = null
+        string? three = null,
+        string more = ""
     )
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
@@ -39,16 +41,17 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
             [CM_IPADDRS]
             front, 10.88.0.101, 24, eth0, /etc/drcm/resources/ipv4addr.sh
             {(row.Length == 0 ? "" : $"[CM_REPLICATION]\n{row}, every=3600, key={SyncHost.Key}")}
+            {more}
             [CM_NODE]
             nodename = node1
             hostname = node1
             keep_alive_ip = 10.88.0.11
-            node_floating_ip_addrs = front
+            {(more.Length == 0 ? "node_floating_ip_addrs = front" : "")}
             [CM_NODE]
             nodename = node2
             hostname = node2
             keep_alive_ip = 10.88.0.12
-            node_backup_floating_ip_addrs = node1:front
+            {(more.Length == 0 ? "node_backup_floating_ip_addrs = node1:front" : "")}
             [CM_NODE]
             nodename = node3
             hostname = node3
@@ -116,7 +119,7 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
             Test
         );
 
-    private async Task UntilOwnerAsync(int node) =>
+    public async Task UntilOwnerAsync(int node) =>
         await cluster.UntilAllAsync(
             $"front is on node{node}",
             s =>

@@ -6,7 +6,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
 /// <summary>How a list of directories is read. A directory that is left out must never count as copied: the copy back
-/// would delete it. Stand-ins for <c>drcm</c> and <c>rsync</c> record their arguments.</summary>
+/// would delete it. A stand-in for <c>drcm</c> records its arguments.</summary>
 public sealed class SyncListTests : IDisposable
 {
     private const string List = "my_cluster_conf/testfs_sync_list.sh";
@@ -17,12 +17,11 @@ public sealed class SyncListTests : IDisposable
     {
         _shell.StandIn(
             "drcm",
-            "[ $2 != begin ] || printf "
+            "[ $2 != push ] || echo \"copied $9/\" >>$dir/calls; [ $2 != begin ] || printf "
                 + "'side=primary\\nactive=primary\\nmay_push=yes\\ntoken=1\\npeer_lock=peer\\nown_lock=%s\\n' "
                 + "$dir/own"
         );
-        _shell.WriteProgram("bin/rsync", "echo \"copied ${*: -2:1}\" >>$dir/calls");
-        foreach (var name in new[] { "ssh", "logger" })
+        foreach (var name in new[] { "rsync", "ssh", "logger" })
             _shell.WriteProgram($"bin/{name}", "");
         _shell.Write(
             "my_cluster_conf/my_cluster_info.sh",
@@ -52,7 +51,7 @@ public sealed class SyncListTests : IDisposable
         Assert.Contains($"ERROR - {_shell[List]}", result.Output, StringComparison.Ordinal);
         Assert.Contains(said, result.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("copied", _shell.Calls, StringComparison.Ordinal);
-        Assert.DoesNotContain("drcm sync end", _shell.Calls, StringComparison.Ordinal);
+        Assert.DoesNotMatch("drcm sync end (?!.*--failed)", _shell.Calls);
     }
 
     [Theory]
@@ -83,7 +82,7 @@ public sealed class SyncListTests : IDisposable
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("/nonexistent is not there", result.Output, StringComparison.Ordinal);
-        Assert.DoesNotMatch("drcm sync end (?!.*--directory)", _shell.Calls);
+        Assert.DoesNotMatch("drcm sync end (?!.*--failed)", _shell.Calls);
     }
 
     /// <summary><c>$A</c> and <c>$B</c> in the list are two directories.</summary>

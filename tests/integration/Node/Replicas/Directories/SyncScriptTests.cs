@@ -4,7 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
 /// <summary>The scripts of <c>file_system_sync</c> with real rsync and sshd on two hosts. A stand-in for drcm gives the
-/// cluster's answers, and records its arguments.</summary>
+/// cluster's answers, runs rsync, and records its arguments.</summary>
 [Calm]
 public sealed class SyncScriptTests
 {
@@ -58,8 +58,6 @@ public sealed class SyncScriptTests
         // The primary node pushes to the backup node.
         await SyncHost.ShellAsync(one, $"mkdir {Files}; echo 1 >{Files}/a; echo 1 >{Files}/b", Test);
         await WriteAsync(one, $"{Conf}/testfs_sync_list.sh", $"RsyncMirror {Files}\n");
-        await RunAsync(one, "sync_testfs.sh", 1, $"{Files} is not there on 10.88.0.12");
-        Assert.Equal("", await SyncHost.ShellAsync(two, $"ls -d {Files} 2>/dev/null || true", Test));
         await SyncHost.ShellAsync(two, $"mkdir {Files}; echo old >{Files}/stray", Test);
         await RunAsync(one, "sync_testfs.sh", 0, $"INFO - {Files} replicated to 10.88.0.12");
         Assert.Equal("a b\n", await ListAsync(two));
@@ -105,8 +103,7 @@ public sealed class SyncScriptTests
         Assert.EndsWith(
             $"""
             sync begin www node1 10.88.0.12 --sets-aside --rules {revision.Split(' ')[0]} --shared --overwrite
-            sync begin www node1 10.88.0.12 --sets-aside --directory {Files} --rules 3515105045 --user root --overwrite
-            sync end www node1 10.88.0.12 --token 7 --directory {Files} --rules 3515105045 --overwrite
+            sync push www node1 10.88.0.12 --token 7 --directory {Files} --rules 3515105045
             sync end www node1 10.88.0.12 --token 7 --overwrite
 
             """,
@@ -114,14 +111,8 @@ public sealed class SyncScriptTests
             StringComparison.Ordinal
         );
 
-        // The script refuses to push while another push to the host runs, if fstab would mount the directory, or if it
-        // is empty. It never reports such a push as complete.
+        // The script refuses to push if fstab would mount the directory. It never reports such a push as complete.
         await SyncHost.ShellAsync(one, "rm /etc/drcm/asked", Test);
-        await using (await two.StartAsync(["flock", "--no-fork", "/run/peer.lock", "sleep", "infinity"], Test))
-        {
-            await SyncHost.ShellAsync(two, "while flock -n /run/peer.lock true; do :; done", Test);
-            await RunAsync(one, "sync_testfs.sh", 1, "another push to 10.88.0.12 is under way");
-        }
         await SyncHost.ShellAsync(one, $"echo '/dev/sdz1 {Files} ext4 defaults 0 0' >/etc/fstab", Test);
         await RunAsync(
             one,
@@ -130,7 +121,6 @@ public sealed class SyncScriptTests
             $"{Files} is not mounted: {Files} is not pushed over a copy that may be full"
         );
         await SyncHost.ShellAsync(one, $": >/etc/fstab; rm {Files}/a", Test);
-        await RunAsync(one, "sync_testfs.sh", 1, $"{Files} is empty: it is not pushed over a copy that may be full");
         await WriteAsync(one, $"{Conf}/testfs_sync_list.sh", "RsyncMirror (\n");
         await RunAsync(one, "sync_testfs.sh", 1, "testfs_sync_list.sh is not good shell");
         await WriteAsync(one, $"{Conf}/testfs_sync_list.sh", $"RsyncMirror {Files}\n");
@@ -139,11 +129,9 @@ public sealed class SyncScriptTests
         await SayAsync(one, "primary", "backup", mayPush: false, "node2 owns it");
         await RunAsync(one, "sync_testfs.sh", 1, "The file systems have failed over to the backup node");
         Assert.Equal("a b\n", await ListAsync(two));
-        Assert.DoesNotContain(
-            "sync end",
-            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test),
-            StringComparison.Ordinal
-        );
+        Assert.DoesNotMatch("sync end (?!.*--failed)", await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test));
+        await SayAsync(one, "primary", "primary", mayPush: true);
+        await RunAsync(one, "sync_testfs.sh", 1, $"{Files} is empty: it is not pushed over a copy that may be full");
 
         // After a failover, the backup node waits for the primary one, then pushes back to it.
         await WriteAsync(two, $"{Conf}/testfs_sync_list.sh", $"RsyncMirror {Files}\n");
@@ -171,7 +159,15 @@ public sealed class SyncScriptTests
             await WriteAsync(
                 host,
                 "/etc/drcm/bin/drcm",
-                "#!/bin/bash\necho \"$@\" >>/etc/drcm/asked\n[ $2 != begin ] || cat /etc/drcm/answer\n"
+                """
+                #!/bin/bash
+                echo "${@:1:11}" >>/etc/drcm/asked
+                [ $2 != begin ] || cat /etc/drcm/answer
+                [ $2 = push ] || exit 0
+                [ -n "$(ls $9)" ] || { echo 'drcm: empty' >&2; exit 1; }
+                mapfile -t options < <(printf '%s\n' "$@" | sed -n 's/^--option=//p')
+                exec ${19} "${options[@]}" --rsh "${17}" $9/ ${13}@${15}:$9/
+                """
             );
             await WriteAsync(host, "/etc/drcm/bin/logger", "#!/bin/bash\necho \"$@\" >>/etc/drcm/logged\n");
             await SyncHost.ShellAsync(

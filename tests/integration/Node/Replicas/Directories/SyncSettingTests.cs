@@ -4,7 +4,7 @@ using Xunit;
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
 /// <summary>What the scripts of <c>file_system_sync</c> copy and keep, with real rsync and sshd on two hosts.
-/// A stand-in for drcm allows each push.</summary>
+/// For the backups, a stand-in for drcm allows each push.</summary>
 [Calm]
 public sealed class SyncSettingTests
 {
@@ -19,8 +19,8 @@ public sealed class SyncSettingTests
     [Fact]
     public async Task SyncScript_SettingsOfDataReel_AreObeyed()
     {
-        await using var network = await ReadyAsync();
-        var (one, two) = (network.Hosts[0], network.Hosts[1]);
+        await using var cluster = await StartAsync();
+        var (one, two) = (cluster.Hosts.Network.Hosts[0], cluster.Hosts.Network.Hosts[1]);
         await OnAsync(
             one,
             """
@@ -68,8 +68,8 @@ public sealed class SyncSettingTests
     [Fact]
     public async Task SyncScript_QuotesInTheOptions_CountAsInAShell()
     {
-        await using var network = await ReadyAsync();
-        var (one, two) = (network.Hosts[0], network.Hosts[1]);
+        await using var cluster = await StartAsync();
+        var (one, two) = (cluster.Hosts.Network.Hosts[0], cluster.Hosts.Network.Hosts[1]);
         await OnAsync(two, "touch a/local.conf 'a/my notes' a/stray");
 
         var said = await OnAsync(
@@ -94,8 +94,8 @@ public sealed class SyncSettingTests
     [Fact]
     public async Task SyncScript_TargetWithoutAcls_GetsTheFilesWithAWarning()
     {
-        await using var network = await ReadyAsync();
-        var (one, two) = (network.Hosts[0], network.Hosts[1]);
+        await using var cluster = await StartAsync();
+        var (one, two) = (cluster.Hosts.Network.Hosts[0], cluster.Hosts.Network.Hosts[1]);
         await OnAsync(two, "mount -t ramfs none a; touch a/stray");
 
         var said = await OnAsync(
@@ -115,8 +115,8 @@ public sealed class SyncSettingTests
     [InlineData("mkdir a/disk; echo '/dev/sdz /var/files/a/disk ext4 defaults' >/etc/fstab", "is not mounted")]
     public async Task SyncScript_SourceWithoutItsDisk_LeavesTheCopy(string fault, string said)
     {
-        await using var network = await ReadyAsync();
-        var (one, two) = (network.Hosts[0], network.Hosts[1]);
+        await using var cluster = await StartAsync();
+        var (one, two) = (cluster.Hosts.Network.Hosts[0], cluster.Hosts.Network.Hosts[1]);
         await OnAsync(two, "mkdir a/disk; touch a/disk/only");
 
         var output = await OnAsync(
@@ -188,6 +188,12 @@ public sealed class SyncSettingTests
         );
 
         Assert.Equal("only\n", await OnAsync(network.Hosts[1], "cat store/web/.drcm-aside/*/var/files/a/disk/file"));
+    }
+
+    private static Task<SyncCluster> StartAsync()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/setfacl") && File.Exists("/usr/bin/setfattr"), "install acl and attr");
+        return SyncCluster.StartAsync("", "mkdir -p /var/files/{a,b}", "mkdir -p /var/files/{a,b}");
     }
 
     private static async Task<TestNetwork> ReadyAsync()
