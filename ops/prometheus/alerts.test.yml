@@ -302,6 +302,22 @@ tests:
               summary: "The database shop on n2 of web is 1m 30s behind"
               description: "Queries there see old rows, and a takeover by this standby takes longer."
               runbook: ops/prometheus/runbook.md#drcmstandbylate
+  - name: DrcmCopyBehind
+    interval: 15s
+    input_series:
+      - series: 'drcm_directory_copy_current{job="drcm",cluster="web",instance="n1",replication="www",node="n1"}'
+        values: '1x40'
+      - series: 'drcm_directory_copy_current{job="drcm",cluster="web",instance="n1",replication="www",node="n2"}'
+        values: '0x40'
+    alert_rule_test:
+      - alertname: DrcmCopyBehind
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { cluster: web, replication: www, node: n2, severity: warning }
+            exp_annotations:
+              summary: "The copy of www on n2 of web is behind"
+              description: "It has missed pushes, so a takeover by this node would serve old files."
+              runbook: ops/prometheus/runbook.md#drcmcopybehind
   - name: DrcmConfigDiffers
     interval: 15s
     input_series:
@@ -538,6 +554,7 @@ tests:
       - { alertname: DrcmCheckBad, eval_time: 45m, exp_alerts: [] }
       - { alertname: DrcmNoStandby, eval_time: 45m, exp_alerts: [] }
       - { alertname: DrcmStandbyLate, eval_time: 45m, exp_alerts: [] }
+      - { alertname: DrcmCopyBehind, eval_time: 45m, exp_alerts: [] }
       - { alertname: DrcmConfigDiffers, eval_time: 45m, exp_alerts: [] }
       - { alertname: DrcmLeaderChanges, eval_time: 45m, exp_alerts: [] }
       - { alertname: DrcmLogFlushSlow, eval_time: 45m, exp_alerts: [] }

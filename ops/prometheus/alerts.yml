@@ -155,6 +155,16 @@ groups:
           summary: "The database {{ $labels.database }} on {{ $labels.node }} of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind"
           description: "Queries there see old rows, and a takeover by this standby takes longer."
           runbook: ops/prometheus/runbook.md#drcmstandbylate
+      - alert: DrcmCopyBehind
+        expr: >-
+          max by (cluster, replication, node) (drcm_directory_copy_current
+          unless on (cluster, instance) instance:drcm_view_outdated:bool == 1) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The copy of {{ $labels.replication }} on {{ $labels.node }} of {{ $labels.cluster }} is behind"
+          description: "It has missed pushes, so a takeover by this node would serve old files."
+          runbook: ops/prometheus/runbook.md#drcmcopybehind
       - alert: DrcmConfigDiffers
         expr: >-
           min by (cluster, node) (drcm_node_config_matches

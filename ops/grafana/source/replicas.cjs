@@ -71,7 +71,7 @@ function disks(q) {
   ];
 }
 
-function directories({ drcm }) {
+function directories({ drcm, known, current }) {
   // A former owner still reports its last push, so only the node with the newest one counts.
   const ages = drcm('sync_complete_age_seconds');
   const age = `min by (replication, instance, to) (${ages}`
@@ -89,6 +89,12 @@ function directories({ drcm }) {
       '{{replication}}: {{outcome}}':
         `sum by (replication, outcome) (${drcm('sync_pushes_total', 'outcome=~"failed|refused"')})`,
     }),
+    timeline('Directory copies current', 'A copy is current if its node is the owner, or receives the pushes.',
+      [16, 8], '{{replication}} on {{node}}',
+      `min by (replication, node) ${current(`min_over_time(${drcm('directory_copy_current')}[$__rate_interval])`)}`,
+      look.wanted),
+    graph('Changes that a takeover would lose', 'Age of each copy, as its own node reports it.', 's',
+      { '{{replication}} on {{node}}': `max by (replication, node) ${known('directory_copy_age_seconds')}` }),
   ];
 }
 
