@@ -89,6 +89,7 @@ public static class HostCheck
             .. TemplateCheck.Check(file, definition, host),
             .. HostNames.Check(definition, here, file.Sources, host),
             .. StorageCheck.Mounts(definition, here, file.Sources, host),
+            .. here is null ? [] : ReplicationCheck.Check(definition, here, host),
             .. SameUnits.Check(definition, file.Sources, host),
             .. CheckedHost.Check(definition, here, file.Sources, host),
             .. BootUnits.Check(definition, here, file.Sources, host),
