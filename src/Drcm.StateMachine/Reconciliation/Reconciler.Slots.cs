@@ -80,8 +80,16 @@ public partial class Reconciler
                 continue;
             if (IsOccupied(slot, input))
                 continue;
-            if (IsGone(slot.Id.Resource) || wanted.ContainsKey(slot.Id.Resource))
-                Record(slot).IsFinished = true;
+            if (!IsGone(slot.Id.Resource) && !wanted.ContainsKey(slot.Id.Resource))
+                continue;
+            var record = Record(slot);
+            // A resource that had failed gets no stop, but the others of its group make a last push under its token.
+            if (
+                !record.IsFinished
+                && input.State.Definition?.Replications.Any(r => r.Follows == slot.Id.Resource) == true
+            )
+                record.Awaited = [.. ReplicatedFiles.MembersOf(input.State, [slot]).Select(member => member.Resource)];
+            record.IsFinished = true;
         }
     }
 

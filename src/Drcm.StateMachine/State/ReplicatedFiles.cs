@@ -77,7 +77,7 @@ public sealed record ReplicatedFiles(
     /// <summary>Whether the node is meant to have a copy, if it may run the slot.</summary>
     public bool IsFor(NodeId node) => Pair is not { } pair || node == pair.Primary || node == pair.Backup;
 
-    private static ImmutableArray<SlotId> MembersOf(ClusterState state, List<SlotState> slots) =>
+    internal static ImmutableArray<SlotId> MembersOf(ClusterState state, List<SlotState> slots) =>
         [
             .. slots
                 .SelectMany(slot =>

@@ -160,12 +160,18 @@ internal sealed class Waiting
             if (now != seen || isUnderWay)
                 (seen, since) = (now, _clock.GetTimestamp());
             if (handovers is [] && _clock.GetElapsedTime(since) > Quiet)
-                return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status))];
+                return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status)), .. FailedPushes(status)];
             if (_clock.GetElapsedTime(since) > SwitchoverTimeout)
                 return [.. handovers];
             await Task.Delay(Pause, _clock, cancellationToken);
         }
     }
+
+    private IEnumerable<string> FailedPushes(ClusterStatus status) =>
+        from copy in status.DirectoryCopies
+        where copy.HasMissedHandover && _goals.Any(goal => goal.Slot == copy.Slot)
+        select $"the last push of {copy.Name} to {copy.Node} has failed, which cancels the command; drcm events tail "
+            + "says why";
 
     /// <summary>Before a node has read the command, it reports that everything runs, also what it will
     /// restart.</summary>

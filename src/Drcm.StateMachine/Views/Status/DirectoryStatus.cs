@@ -68,6 +68,7 @@ internal sealed class DirectoryStatus : ReplicaStatus
             copy.Claim == CopyClaim.Held,
             report?.Through,
             isWriter && report?.IsInterrupted == true,
-            isWriter ? known.Unsent?.Value : null
+            isWriter ? known.Unsent?.Value : null,
+            copy.FailedHandovers > 0
         );
 }

@@ -117,6 +117,7 @@ public sealed record SyncLine(
 /// started after a takeover.</param>
 /// <param name="WasInterrupted">For the writer: that takeover has interrupted a push.</param>
 /// <param name="LacksChangesOf">For the writer: the former owner, until it has set its last changes aside.</param>
+/// <param name="HasMissedHandover">The newest last push to it has failed.</param>
 public sealed record DirectoryCopyLine(
     string Name,
     string Slot,
@@ -129,7 +130,8 @@ public sealed record DirectoryCopyLine(
     bool IsHeld,
     DateTimeOffset? Through = null,
     bool WasInterrupted = false,
-    string? LacksChangesOf = null
+    string? LacksChangesOf = null,
+    bool HasMissedHandover = false
 );
 
 /// <summary>The answer to a script that asks whether it may push.</summary>

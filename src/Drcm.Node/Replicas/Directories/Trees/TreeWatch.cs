@@ -117,8 +117,12 @@ internal sealed unsafe partial class TreeWatch : IDisposable
         lock (Lock)
         {
             (_inotify, Gaps) = inotify.IsInvalid ? (null, null) : (inotify, (long?)0);
-            if (inotify.IsInvalid && isAllowed && !_isOver)
-                Problem = "inotify has no instance left, so drcm scans instead; raise fs.inotify.max_user_instances";
+            if (inotify.IsInvalid && !_isOver)
+            {
+                Problem = isAllowed
+                    ? "inotify has no instance left, so drcm scans instead; raise fs.inotify.max_user_instances"
+                    : $"drcm watches {WatchersMax} directories already, and scans this one instead; replicate a parent";
+            }
             Watch(new(_directory), "", isNew: false);
         }
         _ready.SetResult();

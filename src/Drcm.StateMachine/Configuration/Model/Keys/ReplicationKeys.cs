@@ -14,7 +14,7 @@ internal static class ReplicationKeys
             TimeSpan.FromMinutes(5),
             r => r.Every,
             (r, value) => r with { Every = value },
-            "How often drcm copies the directory to the other nodes. Each run of rsync is called a push."
+            "How often drcm copies the directory to the other nodes. Each such copy is called a push."
         ),
         Key(
             "timeout",

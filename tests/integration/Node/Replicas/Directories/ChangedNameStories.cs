@@ -73,7 +73,7 @@ public sealed class ChangedNameStories
     public async Task Move_GroupWhoseFirstMemberWritesAtItsStop_LastPushHasThatAndScansNothing()
     {
         const string application = $"""
-            printf '%s\n' '#!/bin/sh' 'case $1 in start) cp {Www}/state /var/memory; touch /var/up ;;' \
+            printf '%s\n' '#!/bin/sh' 'case $2 in start) cp {Www}/state /var/memory; touch /var/up ;;' \
                 'stop) [ ! -e /var/up ] || cp /var/memory {Www}/state; rm -f /var/up; echo stopped >>/var/runs ;;' \
                 '*) [ -e /var/up ] || exit 3 ;; esac' >/var/app; chmod +x /var/app
             """;
@@ -127,11 +127,7 @@ public sealed class ChangedNameStories
 
         var said = await cluster.OnAsync(1, $"echo 2 >{Www}/b; ! drcm node standby node1 --wait 2>&1");
 
-        Assert.Contains(
-            "the last push of www to node2 has failed",
-            said.ReplaceLineEndings(" "),
-            StringComparison.Ordinal
-        );
+        Assert.Contains("the last push of www to node2 has failed", said, StringComparison.Ordinal);
         await cluster.UntilOwnerAsync(1);
     }
 

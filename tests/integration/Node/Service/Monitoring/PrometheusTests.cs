@@ -138,7 +138,7 @@ public sealed partial class PrometheusTests
 
     /// <summary>This cluster has no sites or replicas. <see cref="DashboardStories"/> has a database.</summary>
     private static bool IsAbsent(string name) =>
-        name == "drcm_node_site_info" || name.Split('_') is ["drcm", "database" or "disk" or "sync", ..];
+        name == "drcm_node_site_info" || name.Split('_') is ["drcm", "database" or "directory" or "disk" or "sync", ..];
 
     private static string HttpOf(LoopbackCluster cluster, int node) => $"{cluster.Address(node)}:{cluster.HttpPort}";
 
