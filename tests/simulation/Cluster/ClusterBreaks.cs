@@ -325,22 +325,14 @@ internal static class ClusterBreaks
             {
                 Random = new() { HasDirectory = true },
             },
-            ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
-            ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(81),
-            ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
-            ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(3),
-            ["only-the-first-push-keeps"] = new(
-                WorldRules.All with
-                {
-                    Directories = new() { KeepsUntilComplete = false },
-                }
-            )
-            {
-                Story = "first-push-is-interrupted",
-            },
-            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(65),
-            ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
-            ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(65),
+            ["push-keeps-nothing"] = new DirectoryRules { Keeps = false }.CaughtFrom(1),
+            ["line-survives-a-boot"] = new DirectoryRules { BootEndsLine = false }.CaughtFrom(1),
+            ["line-survives-a-takeover"] = new DirectoryRules { TakeoverEndsLine = false }.CaughtFrom(1),
+            ["line-precedes-the-last-push"] = new DirectoryRules { AwaitsLastPush = false }.CaughtFrom(1),
+            ["last-push-is-the-last-write"] = new DirectoryRules { ChecksChangeTimes = false }.CaughtFrom(1),
+            ["only-the-first-push-keeps"] = new DirectoryRules { KeepsBeforeAccepting = false }.CaughtFrom(1),
+            ["kept-files-are-not-flushed"] = new DirectoryRules { FlushesKeptFiles = false }.CaughtFrom(1),
+            ["copy-keeps-no-leftovers"] = new DirectoryRules { KeepsLeftovers = false }.CaughtFrom(1),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)
             {
                 Story = "disk-of-the-secondary-fails",

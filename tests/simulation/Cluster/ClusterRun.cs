@@ -47,6 +47,7 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
             Snapshots = story.Snapshots,
             LosesMajority = story.LosesMajority,
             HasLongerLeases = story.Seed % 3 == 0,
+            HasDirectory = story.Shape is ClusterStory.Directory or ClusterStory.DirectoryPair,
         };
 
     public ClusterStory Story => story;

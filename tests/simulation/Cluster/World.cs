@@ -141,7 +141,14 @@ internal sealed class World
     public WorldDrbd? Drbd { get; }
 
     /// <summary>Null: the cluster has no replicated directory.</summary>
-    public WorldDirectory? Directory { get; }
+    public WorldDirectory? Directory { get; private init; }
+
+    /// <summary>It has a replicated directory even without a row, as a list of the scripts.</summary>
+    public bool HasDirectory
+    {
+        get => Directory is not null;
+        init => Directory ??= value ? new WorldDirectory(this) : null;
+    }
 
     /// <summary>Null: what the nodes say is not checked.</summary>
     public StatusChecks? Statements { get; }

@@ -2,6 +2,7 @@ using Drcm.Simulation.Broken;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Xunit;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
@@ -215,7 +216,9 @@ public sealed class LeaseRuleTests
                 ""
             ))
             .ToArray();
-        bench.Core.Report(bench.KeepAlive(Cluster3.N1).Report with { Slots = [.. slots] });
+        var (name, at) = (new string('w', EventLimits.NameBytesMax), DateTimeOffset.MaxValue);
+        var copies = Enumerable.Repeat(new CopyReport(name, new(long.MaxValue), at, at, true), CopyReport.CountMax);
+        bench.Core.Report(bench.KeepAlive(Cluster3.N1).Report with { Slots = [.. slots], Copies = [.. copies] });
         var told = new HashSet<SlotId>();
         for (var i = 0; i < 10; i++)
         {

@@ -265,7 +265,8 @@ public sealed class MessageCodecTests
         + $"{string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}"
         + $"|{string.Join(',', report.Originals)}|"
         + string.Join(',', report.Databases.Select(d => $"{d} {string.Join(' ', d.Flushed)}"))
-        + string.Join(',', report.Disks);
+        + string.Join(',', report.Disks)
+        + string.Join(',', report.Copies);
 
     /// <summary>A message with every field that this release knows.</summary>
     private static Message Whole(SplitMix64 random)
@@ -417,6 +418,18 @@ public sealed class MessageCodecTests
                         OutOfSync = AnyNumber(random),
                         ChangedAt = DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
                     }),
+            ],
+            Copies =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(3))
+                    .Select(_ => new CopyReport(
+                        AnyText(random, 9),
+                        new LogIndex(AnyNumber(random)),
+                        DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
+                        DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
+                        random.Chance(0.5)
+                    )),
             ],
         };
 

@@ -103,6 +103,8 @@ public sealed class RequestBytesTests
         (new SyncStatusRequest(new("www")), "sync_status sync=SYNC"),
         (new SyncRunRequest(new("www")), "sync_run sync=SYNC"),
         (new SyncBeginRequest(new("www")), "sync_begin sync=SYNC"),
+        (new SyncPushRequest(new("www")), "sync_push sync=SYNC"),
+        (new AsideRestoreRequest(new("www")), "aside_restore sync=SYNC"),
         (new SyncEndRequest(new("www")), "sync_end sync=SYNC"),
         (
             new SyncReportRequest(new("www", "s", 7, "n1", "n2", true, "")),

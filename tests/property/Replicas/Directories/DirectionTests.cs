@@ -94,30 +94,20 @@ public sealed class DirectionTests
     public void Targets_OfTheOwner_TheOtherThatMayOwnItAndIsUp()
     {
         var state = State((Web, SlotPhase.Started, A, 7));
+        var files = ReplicatedFiles.Of(state, ReplicatedFiles.NameOf("www"), new(A, B))!;
 
-        Assert.Equal([B], PushRule.Targets(state, Web, A));
-        Assert.Equal([A], PushRule.Targets(state, Web, B));
+        Assert.Equal([B], PushRule.Targets(state, files, A));
+        Assert.Equal([A], PushRule.Targets(state, files, B));
         Assert.Empty(
             PushRule.Targets(
                 state with
                 {
                     Nodes = state.Nodes.SetItem(B, state.Nodes[B] with { Status = NodeStatus.Down }),
                 },
-                Web,
+                files,
                 A
             )
         );
-    }
-
-    [Fact]
-    public void Targets_DuringAMove_BeginWithItsTarget()
-    {
-        var (owner, slot) = (new NodeId("c"), new SlotId(Web, A));
-        var state = State((Web, SlotPhase.Revoked, owner, 7));
-        var moving = state with { Slots = state.Slots.SetItem(slot, state.Slots[slot] with { MoveTarget = B }) };
-
-        Assert.Equal([A, B], PushRule.Targets(state, Web, owner));
-        Assert.Equal([B, A], PushRule.Targets(moving, Web, owner));
     }
 
     [Fact]

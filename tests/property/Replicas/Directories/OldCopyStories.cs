@@ -201,7 +201,7 @@ public sealed class OldCopyStories
     public void Failback_HomeHasMissedAList_WaitsForItsScript()
     {
         var world = After(3, "+3000 power-off n1 - 8000\n+6000 wait n1 - 1");
-        var missed = new ReportPush(ListCopies.NameOf("www"), Slot(world).Id, Slot(world).Token, N2, N1, false, "");
+        var missed = new ReportPush(ReplicatedFiles.NameOf("www"), Slot(world).Id, Slot(world).Token, N2, N1, false, "");
 
         world.Log.Ask(missed);
 
@@ -233,7 +233,7 @@ public sealed class OldCopyStories
             }
         );
 
-        Assert.True(rules.WaitLeft(state.Definition!.Replications[0], state.Directories["www"], N1) > TimeSpan.Zero);
+        Assert.True(rules.WaitLeft(rules.All[0].Row, state.Directories["www"], N1) > TimeSpan.Zero);
     }
 
     [Fact]

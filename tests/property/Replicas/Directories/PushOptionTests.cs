@@ -31,7 +31,8 @@ public sealed class PushOptionTests
     {
         var stored = CanonicalText.Render(CmConfigReader.Read(Text(option)).Definition!);
 
-        var words = RsyncWords.Of(StoredText.Read(stored).Replications[0], new("10.0.0.2", "/l"), default, false);
+        var definition = StoredText.Read(stored);
+        var words = RsyncJob.Of(definition.Replications[0], definition.Nodes[1]).Options;
 
         Assert.Contains($", {option}\n", stored, StringComparison.Ordinal);
         Assert.All(meant.Split('|'), pattern => Assert.Contains(Filter + pattern, words));

@@ -48,6 +48,7 @@ public sealed class RsyncTests
         "www, service:web, /srv/www, copy",
         "service:web may run on several nodes at once, so it has no owner to push from"
     )]
+    [InlineData("www, group:nosuch, /srv/www, copy", "\"group:nosuch\" is no group with an exclusive member")]
     [InlineData("www, ip:web, srv, copy", "\"srv\" is not a directory to replicate")]
     [InlineData("www, ip:web, /, mirror", "\"/\" is not a directory to replicate")]
     [InlineData("www, ip:web, /srv/../etc, mirror", "\"/srv/../etc\" is not a directory to replicate")]
@@ -81,49 +82,39 @@ public sealed class RsyncTests
     }
 
     [Theory]
-    [InlineData("service:app, ip:app", "", true)]
-    [InlineData("ip:app, service:app", "", false)]
-    [InlineData("service:app, ip:app", ", handover=0", false)]
-    public void Read_ServiceThatStopsAfterTheLastPush_Warns(string members, string option, bool isWarned)
+    [InlineData("group:app", "", 1)]
+    [InlineData("ip:app", ", delay=1", 1)]
+    [InlineData("group:app", ", delay=1", 2)]
+    [InlineData("ip:app", "", 0)]
+    public void Read_GroupOrDelay_NeedsLevelSixAndIsStoredAsWritten(string follows, string option, int features)
     {
-        var read = CmConfigReader.Read(
-            $"""
-            [CM_SERVER]
-            [CM_IPADDRS]
-            app, 192.0.2.9
-            [CM_SERVICES]
-            app, redis
-            [CM_GROUPS]
-            app, {members}, nodes=a b
-            [CM_REPLICATION]
-            data, ip:app, /srv/app, mirror{option}
-            [CM_NODE]
-            nodename = a
-            hostname = a
-            keep_alive_ip = 192.0.2.1
-            [CM_NODE]
-            nodename = b
-            hostname = b
-            keep_alive_ip = 192.0.2.2
-            """
-        );
+        var definition = Sample.Good(WithGroup($"data, {follows}, /srv/app, mirror{option}"));
+        var (row, text) = (Assert.Single(definition.Replications), CanonicalText.Render(definition));
 
-        Assert.Single(read.Definition!.Replications);
-        Assert.Equal(
-            isWarned,
-            read.Diagnostics.Any(d => d.What.StartsWith("service:app stops after", StringComparison.Ordinal))
-        );
+        Assert.Equal(("ip:app", option.Length > 0 ? 1 : 0), ($"{row.Follows}", row.Delay.TotalSeconds));
+        Assert.Contains($"data, {follows}, /srv/app, mirror", text, StringComparison.Ordinal);
+        Assert.Equal(option.Length > 0, text.Contains("delay=", StringComparison.Ordinal));
+        Assert.Equal(row, Assert.Single(CmConfigReader.Read(text).Definition!.Replications));
+        Assert.Equal(row, Assert.Single(StoredText.Read(text).Replications));
+        Assert.Equal(text, CanonicalText.Render(StoredText.Read(text)));
+        Assert.Equal(features, FeatureTable.Missing(FeatureTable.All, definition, FeatureLevel.Fifth).Length);
     }
 
     [Fact]
-    public void Of_MirrorWithLimits_OneArgumentVector()
-    {
-        var words = RsyncWords.Of(
-            Sample.Good(Text(Row)).Replications[0],
-            new("10.0.0.2", "/run/drcm/sync/row-www.in/7/lock"),
-            FileExtras.Acls | FileExtras.Attributes,
-            isDryRun: false
+    public void Read_ServiceThatStopsAfterTheAddress_HasNoFindingAboutTheLastPush() =>
+        Assert.DoesNotContain(
+            CmConfigReader.Read(WithGroup("data, ip:app, /srv/app, mirror")).Diagnostics,
+            found => found.What.Contains("push", StringComparison.Ordinal)
         );
+
+    [Fact]
+    public void Whole_MirrorWithLimits_OneArgumentVector()
+    {
+        var words = new RsyncWords(
+            JobOf(Sample.Good(Text(Row))),
+            "/run/drcm/sync/row-www.in/7/lock",
+            FileExtras.Acls | FileExtras.Attributes
+        ).Whole(deletes: true);
 
         Assert.Equal("rsync", words[0]);
         Assert.Empty(((string[])["--delay-updates", "--acls", "--xattrs", "--sparse", "--numeric-ids"]).Except(words));
@@ -145,14 +136,11 @@ public sealed class RsyncTests
     }
 
     [Fact]
-    public void Of_CopyToIpV6_DeletesNothing()
+    public void Whole_CopyToIpV6_DeletesNothing()
     {
-        var words = RsyncWords.Of(
-            Sample.Good(Text("www, ip:web, /srv, copy")).Replications[0],
-            new("fd00::2", "/l"),
-            FileExtras.None,
-            isDryRun: true
-        );
+        var job = JobOf(Sample.Good(Text("www, ip:web, /srv, copy"))) with { Address = "fd00::2" };
+
+        var words = new RsyncWords(job, "/l", FileExtras.None).Whole(deletes: true, "--dry-run");
 
         Assert.DoesNotContain("--delete-delay", words);
         Assert.Contains("--dry-run", words);
@@ -165,12 +153,12 @@ public sealed class RsyncTests
         var definition = Sample.Good(Text("www, ip:web, /srv, mirror, owners=name, exclude=/a/ *.tmp, via=b:fd00::9"));
         var row = Assert.Single(definition.Replications);
 
-        var words = RsyncWords.Of(row, new(row.AddressOf(definition.Nodes[1]), "/l"), FileExtras.None, isDryRun: false);
+        var words = new RsyncWords(JobOf(definition), "/l", FileExtras.None).Whole(deletes: true);
 
         Assert.DoesNotContain("--numeric-ids", words);
         Assert.Equal(
             ["--filter=- /a/", "--filter=- *.tmp"],
-            words.Where(w => w.StartsWith("--filter", StringComparison.Ordinal))
+            words.Where(w => w.StartsWith("--filter=-", StringComparison.Ordinal))
         );
         Assert.Equal("root@[fd00::9]:/srv/", words[^1]);
         Assert.Equal(definition.Nodes[0].KeepAliveAddresses[0], row.AddressOf(definition.Nodes[0]));
@@ -229,6 +217,30 @@ public sealed class RsyncTests
     )]
     public void Explain_Failure_CauseAndRemedy(int code, string output, string said) =>
         Assert.StartsWith(said, RsyncOutput.Explain(code, output, "root@n2", "/srv"), StringComparison.Ordinal);
+
+    private static RsyncJob JobOf(ClusterDefinition definition) =>
+        RsyncJob.Of(definition.Replications[0], definition.Nodes[1]);
+
+    private static string WithGroup(string row) =>
+        $"""
+            [CM_SERVER]
+            [CM_IPADDRS]
+            app, 192.0.2.9
+            [CM_SERVICES]
+            app, redis
+            [CM_GROUPS]
+            app, service:app, ip:app, nodes=a b
+            [CM_REPLICATION]
+            {row}
+            [CM_NODE]
+            nodename = a
+            hostname = a
+            keep_alive_ip = 192.0.2.1
+            [CM_NODE]
+            nodename = b
+            hostname = b
+            keep_alive_ip = 192.0.2.2
+            """;
 
     private static string Text(string rows) =>
         Sample.Text(node2: "node_backup_floating_ip_addrs = a:web", rest: $"[CM_REPLICATION]\n{rows}");

@@ -203,6 +203,8 @@ internal static class StateSamples
     public static DirectoryState Directory { get; } =
         new("www", "ip:web /srv/www", new LogIndex(3), new NodeId("n1"), new LogIndex(9))
         {
+            Pair = new(new NodeId("n1"), new NodeId("n2")),
+            Unsent = new NodeId("n2"),
             Copies = ImmutableSortedDictionary<NodeId, DirectoryCopy>.Empty.Add(
                 new NodeId("n2"),
                 new(new LogIndex(5), HasAll: true)

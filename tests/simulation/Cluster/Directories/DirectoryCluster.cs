@@ -15,18 +15,21 @@ internal static class DirectoryCluster
     public static SlotId Slot { get; } = new(new ResourceId(ResourceKind.Ip, "web"), new NodeId("n1"));
 
     /// <summary>The address is at home on n1. All other nodes back it up, except for a witness in every third cluster.
-    /// Every fifth row is a <c>copy</c>.</summary>
+    /// Every fifth row is a <c>copy</c>. Every seventh cluster has a list instead, and only n2 as a backup.</summary>
     public static ClusterDefinition Of(ulong seed, int nodes)
     {
         var text = new StringBuilder("[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\n");
         text.Append("[CM_IPADDRS]\nweb, 10.0.0.101, 24, eth0, /x/ip.sh\n");
-        text.Append($"[CM_REPLICATION]\nwww, ip:web, /srv/www, {(seed % 5 == 0 ? "copy" : "mirror")}, every=1\n");
+        var isList = seed % 7 == 6;
+        if (!isList)
+            text.Append($"[CM_REPLICATION]\nwww, ip:web, /srv/www, {(seed % 5 == 0 ? "copy" : "mirror")}, every=1\n");
         for (var n = 1; n <= nodes; n++)
         {
             text.Append($"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\n");
             text.Append(
                 n == 1 ? "node_floating_ip_addrs = web\n"
                 : n == 3 && seed % 3 == 0 ? "witness = 1\n"
+                : n > 2 && isList ? ""
                 : "node_backup_floating_ip_addrs = n1:web\n"
             );
         }

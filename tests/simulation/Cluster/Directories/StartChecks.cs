@@ -23,6 +23,7 @@ internal sealed class StartChecks(World world, WorldDirectory directory)
         var generation = state.Pair?.Generation ?? default;
         var isOld =
             slot.Token != _token
+            && (!directory.IsList || state.Directories.ContainsKey(directory.Name))
             && _last is { } last
             && world.Hosts[last.Node].Identity == last.Spool
             && directory.Of(owner).Through < directory.Of(last.Node).Through;

@@ -1,34 +1,37 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
-using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Directories;
 
-/// <summary>The pushes of one daemon, as <c>Replicator</c>, <c>Pusher</c> and <c>PushReceiver</c> make them. The real
-/// rules decide who pushes, and what is set aside. rsync changes one file in each step.</summary>
+/// <summary>The pushes of one daemon, as <c>Replicator</c> orders and reports them. The real rules decide who pushes.
+/// </summary>
 internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFolder own)
 {
     /// <summary>Percentage of refused pushes that an operator repeats with <c>--overwrite</c>.</summary>
     private const int OverwriteShare = 40;
 
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+
     private readonly Queue<NodeId> _targets = [];
-    private (WorldFolder To, int Boot, bool Keeps, int Next)? _push;
+    private (WorldPush Push, IEnumerator<bool?> Steps)? _running;
     private (long Life, LogIndex Token) _round;
+    private (long Life, LogIndex Token) _leaving;
     private (long Life, LogIndex Token) _stopped;
     private TimeSpan _dueAt;
-    private bool _isLate;
-    private bool _isLast;
-    private int _through;
+
+    /// <summary>The stop has been asked for, but the program may still write.</summary>
+    public bool IsPushingEarly => Token is { } token && _leaving == (Host.Life, token) && _stopped != _leaving;
+
+    /// <summary>The program should have stopped.</summary>
+    public bool HasStopped { get; set; }
 
     private WorldHost Host => own.Host;
 
-    private ReplicationDefinition Row => world.Definition.Replications[0];
-
-    private DirectoryRules Rules => world.Rules.Directories;
+    private bool IsBusy => _running is not null || _targets.Count > 0;
 
     /// <summary>The token under which this node may push now; null: it may not.</summary>
     private LogIndex? Token =>
@@ -41,21 +44,26 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     /// <summary>Ends a push to a node that begins to write.</summary>
     public void EndPushTo(WorldFolder folder)
     {
-        if (_push?.To == folder)
-            _push = null;
+        if (_running?.Push.To == folder)
+            _running = null;
     }
 
-    /// <summary>Makes the last pushes of an orderly stop.</summary>
+    /// <summary>Makes the early pushes of a planned move, and the last pushes of any orderly stop.</summary>
     /// <returns>True: they are not over yet.</returns>
     public bool HandOver(LogIndex token)
     {
-        if (Token != token || Host.Projection!.Slots[DirectoryCluster.Slot].Phase != SlotPhase.Revoked)
+        if (Token != token || Host.Projection!.Slots[DirectoryCluster.Slot] is not { Phase: SlotPhase.Revoked } slot)
             return false;
-        if (_stopped == (Host.Life, token))
-            return _push is not null || _targets.Count > 0;
-        _stopped = (Host.Life, token);
-        own.Record = (own.Record ?? new()).Stopping(token, own.Facts, directory.NewRun());
-        BeginRound(token);
+        if (_leaving != (Host.Life, token))
+        {
+            _leaving = (Host.Life, token);
+            BeginRound(token, IsPlanned(slot) ? HandoverTargets(slot) : []);
+        }
+        if (IsBusy || _stopped == _leaving)
+            return IsBusy;
+        (_stopped, HasStopped) = (_leaving, true);
+        own.Stopping(token);
+        BeginRound(token, HandoverTargets(slot));
         return true;
     }
 
@@ -65,111 +73,89 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
             own.Lineage = own.Lineage.Writing(side.Token);
         if (Token is not { } held || _round != (Host.Life, held))
         {
-            (_push, _dueAt) = (null, world.Now);
+            (_running, _dueAt) = (null, world.Now);
             _targets.Clear();
         }
-        if (Token is not { } now || _push?.To.IsSlow == true)
+        if (Token is not { } now || _running?.Push.To.IsSlow == true)
             return;
-        if (_push is { } push)
+        if (_running is null && _targets.TryDequeue(out var next) && !TryBegin(directory.Of(next), now))
+            Report(next, now, isComplete: false);
+        else if (_running is var (push, steps))
         {
-            var isWell = Continue(push.To, push.Boot, push.Keeps, push.Next, now);
-            if (_push is null)
-                Report(push.To.Host.Id, now, isWell);
+            var isAlive = Reaches(push.To.Host) && !push.IsBroken && steps.MoveNext();
+            if ((isAlive ? steps.Current : false) is not { } isComplete)
+                return;
+            _running = null;
+            Report(push.To.Host.Id, now, isComplete);
         }
-        else if (_targets.TryDequeue(out var next))
-            Begin(directory.Of(next), now);
         else if (world.Now >= _dueAt && Host.Projection!.Slots[DirectoryCluster.Slot].Phase == SlotPhase.Started)
-            BeginRound(now);
+            BeginRound(now, Targets());
     }
 
-    private static ActiveSide SideOf(WorldHost host) =>
-        ActiveSide.OfResource(host.Projection!, DirectoryCluster.Slot.Resource);
+    private ActiveSide SideOf(WorldHost host) =>
+        directory.FilesIn(host.Projection!)?.OwnerIn(host.Projection!) ?? new(null, LogIndex.None, "it has no slot");
 
-    private void BeginRound(LogIndex token)
+    private bool IsPlanned(SlotState slot) =>
+        slot.MoveTarget is not null
+        || Host.Projection!.Nodes[Host.Id] is { Standby: StandbyKind.Operator or StandbyKind.Shutdown }
+        || (slot.Id.Home != Host.Id && Host.Projection.Nodes[Host.Id] is { Standby: 0, Unfit.IsEmpty: true });
+
+    private ImmutableArray<NodeId> Targets() =>
+        PushRule.Targets(Host.Projection!, directory.FilesIn(Host.Projection!)!, Host.Id);
+
+    private ImmutableArray<NodeId> HandoverTargets(SlotState slot)
     {
-        (_round, _dueAt) = ((Host.Life, token), world.Now + Row.Every);
+        var (all, known) = (Targets(), Host.Projection!.Directories.GetValueOrDefault(directory.Name));
+        var current = all.RemoveAll(to => to != slot.MoveTarget && known?.On(to).IsBehind == true);
+        return current.IsEmpty ? all : current;
+    }
+
+    private void BeginRound(LogIndex token, ImmutableArray<NodeId> targets)
+    {
+        (_round, _dueAt, _running) = ((Host.Life, token), world.Now + Every, null);
         _targets.Clear();
-        foreach (var target in PushRule.Targets(Host.Projection!, Row.Follows, Host.Id))
+        foreach (var target in targets)
             _targets.Enqueue(target);
-    }
-
-    private void Begin(WorldFolder to, LogIndex token)
-    {
-        _isLast = _stopped == (Host.Life, token);
-        if (!TryBegin(to, token))
-            Report(to.Host.Id, token, isComplete: false);
     }
 
     private bool TryBegin(WorldFolder to, LogIndex token)
     {
-        if (own.Facts.IsEmpty || own.Lineage.Newest != token)
+        if (own.Lineage.Newest != token)
             return false;
-        own.Record = (own.Record ?? new()).Pushing(token, own.Facts, directory.NewRun());
-        if (!Accepts(to, token))
+        var (isLast, isKnownPlace) = (_stopped == (Host.Life, token), own.Record.Place == own.Facts.Place);
+        var (line, isDue) = (own.Own(token), isLast || to.Host.Id == DirectoryCluster.Slot.Home);
+        if (!Accepts(to, token) || (own.IsEmpty && !(isDue && (isKnownPlace || to.IsEmpty))))
             return false;
-        var claim = PushRule.ClaimOf(Host.Projection!, Row.Name, to.Host.Id);
+        var claim = PushRule.ClaimOf(Host.Projection!, directory.Name, to.Host.Id);
         var isRefused =
             claim == CopyClaim.Held || CopyRule.WhyNot(Host.Id, own.Lineage, to.Host.Id, to.Lineage) is not null;
         if (isRefused && claim != CopyClaim.Overruled && (!directory.HasOperator || world.Percent() >= OverwriteShare))
             return false;
-        var offered = Rules.CountsPushes
-            ? own.Record.AtLeast
-            : [.. own.Record.AtLeast.Select(v => v with { Serial = 1 })];
-        var verdict = AsideRule.Judge(to.Record, to.Lineage, to.Facts, offered, to.IsQuietSince);
-        if (Rules.Ignored.Contains(verdict))
-            verdict = CopyVerdict.Older;
-        var noted = Rules.KeepsUntilComplete ? verdict : CopyVerdict.Empty;
-        _isLate = Rules.NamesLateWrites && own.Record.MayPushLateWrites();
-        to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted, _isLate);
         directory.EndPushesTo(to);
-        (_push, _through) = ((to, to.Boot, verdict.SetsAside(), 0), own.Through);
-        if (verdict != CopyVerdict.Continued)
-            world.Say($"{Host.Id} pushes to {to.Host.Id}: {verdict}");
+        var push = new WorldPush(world, directory, own, to, line);
+        _running = (push, push.Steps(isLast, () => Accepts(to, token)).GetEnumerator());
         return true;
     }
 
-    /// <returns>False: the push has failed.</returns>
-    private bool Continue(WorldFolder to, int boot, bool keeps, int name, LogIndex token)
-    {
-        _push = null;
-        // No rsync outlives a reboot, however short.
-        if (!Reaches(to.Host) || to.Boot != boot)
-            return false;
-        if (name < WorldFolder.Names)
-        {
-            if (own.Files[name] != 0 || Row.Mode == ReplicationMode.Mirror)
-                directory.Replace(to, name, own.Files[name], keeps, Host.Id);
-            else if (keeps && Rules.KeepsLeftovers)
-                directory.SetAside(to, name);
-            _push = (to, boot, keeps, name + 1);
-            return true;
-        }
-        var hasLateWrites = _isLate && own.Record!.MayPushLateWrites(own.IsQuietSince);
-        if (!Accepts(to, token) || to.Record?.Received(token, to.Facts, hasLateWrites) is not { } received)
-            return false;
-        if (keeps)
-            to.Flush();
-        (to.Record, to.Lineage, own.Record) = (received, own.Lineage, own.Record!.Pushed());
-        to.Through = _through;
-        directory.Pushes++;
-        return true;
-    }
-
-    /// <summary>Tells the leader what its log does not have yet, and the result of each last push.</summary>
+    /// <summary>Tells the leader what its log does not have yet. During a move, it only hears of the last push.
+    /// </summary>
     private void Report(NodeId to, LogIndex token, bool isComplete)
     {
-        var (state, slot) = (Host.Projection!, DirectoryCluster.Slot);
-        var copy = state.Directories.GetValueOrDefault(Row.Name)?.On(to);
+        var (state, slot, name) = (Host.Projection!, DirectoryCluster.Slot, directory.Name);
+        var (copy, isLast) = (state.Directories.GetValueOrDefault(name)?.On(to), _stopped == (Host.Life, token));
+        var isAwaited =
+            !directory.IsList
+            && to == slot.Home
+            && state.Slots[slot].HomeCopies.GetValueOrDefault(name) <= state.Nodes[to].Epoch;
         var isKnown = isComplete
-            ? copy is not ({ IsBehind: true } or { HasBooted: true })
-                && (copy?.Token ?? token) == token
-                && (to != slot.Home || state.Slots[slot].HomeCopies.GetValueOrDefault(Row.Name) > state.Nodes[to].Epoch)
+            ? copy is not ({ IsBehind: true } or { HasBooted: true }) && (copy?.Token ?? token) == token && !isAwaited
             : copy is null or { IsBehind: true, HasBooted: false };
-        var source = own.Facts.IsEmpty ? PushSource.Empty : PushSource.Usable;
-        if (isKnown && !_isLast)
+        var isFirst = copy is null && directory.IsList && state.Level >= FeatureLevel.Sixth;
+        var source = own.IsEmpty && !isComplete ? PushSource.Empty : PushSource.Usable;
+        if (!isLast && ((isKnown && !isFirst) || _leaving == (Host.Life, token)))
             return;
         if (Host.Log.Leader is { } id && world.Hosts[id] is var leader && leader.Log == Host.Log && Reaches(leader))
-            leader.Submit(new ReportPush(Row.Name, slot, token, Host.Id, to, isComplete, "", _isLast, source));
+            leader.Submit(new ReportPush(name, slot, token, Host.Id, to, isComplete, "", isLast, source));
     }
 
     private bool Accepts(WorldFolder to, LogIndex token) =>

@@ -28,5 +28,8 @@ internal sealed partial class WorldHost
         TellUnfit();
     }
 
+    public void TellCopies(ImmutableArray<CopyReport> copies) =>
+        Tell(core => core.Notice(Clock, (host, _) => host.CopiesSeen(copies)));
+
     private void TellUnfit() => Tell(core => core.Notice(Clock, (host, _) => host.ChecksSeen(new(Unfit))));
 }
