@@ -16,7 +16,7 @@ public sealed class KeyTests
     public void EveryField_HasAKey()
     {
         Check(LocalKeys.All);
-        Check(ReplicationKeys.All, "Name", "Follows", "Directory", "Mode");
+        Check(ReplicationKeys.All, "Name", "Follows", "Group", "Directory", "Mode");
         Check(AlertKeys.All, "Channel", "Only");
         Check(
             NodeKeys.All,

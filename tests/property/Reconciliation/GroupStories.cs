@@ -45,6 +45,31 @@ public sealed class GroupStories
         Assert.Equal(InOrder.Select(m => $"start {m}"), Actions(node));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Stop_LastPushAwaitsOtherMembers_KeepsTheSlotUntilTheyAreGoneOrFail(bool fails)
+    {
+        var node = new PretendedNode(Rows) { AwaitsLeaving = true };
+        node.Run();
+        node.Answer = asked =>
+            fails && asked is { Kind: ActionKind.Stop, Resource: FilesystemDefinition } ? ActionOutcome.Failed : null;
+        node.Revoke();
+        while (node.Running.Contains("192.0.2.9/24"))
+        {
+            node.Step();
+            Assert.True(node.Act());
+        }
+        node.Step();
+        Assert.Equal(RunPhase.Stopping, Phase());
+
+        node.Run();
+
+        Assert.Equal((RunPhase.Stopped, fails), (Phase(), node.Running.Contains("/srv/disk")));
+
+        RunPhase Phase() => node.Reports.Single(report => report.Slot.Resource == Database).Phase;
+    }
+
     /// <summary>The home directory of the application's user may be on the disk.</summary>
     [Fact]
     public void Start_LaterMembersArePreparedMeanwhile_AnApplicationOnlyOnceItsDiskIsMounted()

@@ -79,6 +79,9 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     public bool HasCrashed { get; set; }
 
+    /// <summary>Each stop says that a last push waits for the other resources that leave.</summary>
+    public bool AwaitsLeaving { get; init; }
+
     /// <summary>A failure is that the resource does not answer.</summary>
     public bool IsUnanswered { get; set; }
 
@@ -301,6 +304,7 @@ internal sealed class PretendedNode : IReconcilerEffects
             IsFault = EndsByFault,
             HasCrashed = HasCrashed,
             IsUnanswered = IsUnanswered,
+            Awaited = AwaitsLeaving ? asked.Leaving.Remove(asked.Resource.Id) : [],
         };
         _reconciler.Finish(Now, result, this);
         return true;

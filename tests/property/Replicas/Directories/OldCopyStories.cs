@@ -10,11 +10,13 @@ using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Findings;
+using Drcm.StateMachine.Views.Text;
 using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Directories;
 
-/// <summary>Which copy of a directory serves, in simulated clusters. With seed 3, n3 is a witness.</summary>
+/// <summary>Which copy of a directory serves, in simulated clusters. With seeds 3 and 6, n3 is a witness. Seed 6 has a
+/// list in place of the row.</summary>
 public sealed class OldCopyStories
 {
     private static readonly NodeId N1 = new("n1");
@@ -26,17 +28,94 @@ public sealed class OldCopyStories
         var world = After(1, "+3000 cut n1 n2 60000\n+3000 power-off n1 - 60000\n+5000 wait n1 - 1");
 
         Assert.Equal("n3", Slot(world).Owner?.Value);
-        Assert.EndsWith(
-            "n2 has an older copy of www than n3. But n3 lacks the changes in www since the last push, and n1 has the "
-                + "newest files",
+        Assert.Matches(
+            "n2 has an older copy of www than n3. But n3 lacks the changes in www since .*, and n1 has the "
+                + "newest files$",
             Slot(world).Reason
         );
     }
 
     [Fact]
-    public void Start_LastOwnerBootsLater_WaitsForIt()
+    public void Takeover_TwoCurrentCopies_GoesToTheNewerOneAndGivesItsTime()
     {
-        var world = AfterBothWereOff(lastOwnerMs: 60000);
+        var world = After(1, "+3000 wait n1 - 1");
+        var (second, third) = (world.Directory!.Of(N2), world.Directory.Of(new("n3")));
+        // A round reaches n2 first, so n3 is ahead when its push has ended.
+        Assert.True(
+            world.RunUntil(
+                () => third.Record.Stamp.ChangedAt > second.Record.Stamp.ChangedAt,
+                TimeSpan.FromSeconds(20)
+            )
+        );
+        var through = DateTimeOffset.UnixEpoch.AddTicks(third.Record.Stamp.Through);
+
+        world.Hosts[N1].PowerOff(TimeSpan.FromHours(1));
+        world.RunFor(TimeSpan.FromSeconds(6));
+
+        var (status, time) = (world.Statements!.StatusOf(third.Host), WishEnd.TimeOf(through));
+        Assert.Equal("n3", Slot(world).Owner?.Value);
+        Assert.Contains($"But n3 lacks the changes in www since {time}", Slot(world).Reason);
+        Assert.Equal(
+            $"n3 lacks any changes that n1 has made in www since {TimeText.Short(through, status.At)}",
+            Finding(world, "copy-taken-over", third.Host.Id).Sentence
+        );
+        var down = Health.Of(status).Findings.SelectMany(f => f.Incidents).First(i => i.What == "n1 is down");
+        Assert.Contains($"n3 lacks any changes that n1 has made in www since {time}", down.Why);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
+    public void Move_ToACopyThatIsBehind_IsRefused(int seed)
+    {
+        var world = After(seed, "+3000 wait n1 - 1");
+        var move = new RequestMove(DirectoryCluster.Slot, N2);
+        Assert.Empty(Decider.Decide(world.Truth, move).Refusals);
+
+        world.Directory!.Of(N2).RefusesPushes = true;
+        world.RunFor(TimeSpan.FromSeconds(2));
+
+        var refusal = Assert.Single(Decider.Decide(world.Truth, move).Refusals).Sentence;
+        Assert.Contains(seed == 6 ? "sync_www.sh on n1" : "drcm sync run www on n1", refusal);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
+    public void Standby_LastPushFails_IsCancelled(int seed)
+    {
+        var world = After(seed, "+3000 wait n1 - 1");
+        var (token, host) = (Slot(world).Token, world.Hosts[N1]);
+
+        world.Log.Ask(new SetStandby(N1) { Reports = host.Core!.SnapshotAt(host.Clock).View.Reports });
+        Assert.True(world.RunUntil(() => Slot(world).Phase == SlotPhase.Revoked, TimeSpan.FromSeconds(1)));
+        world.Directory!.Of(N2).RefusesPushes = true;
+
+        Assert.True(world.RunUntil(() => Slot(world).Token > token, TimeSpan.FromSeconds(5)), world.Story);
+        Assert.Equal((N1, StandbyKind.None), (Slot(world).Owner, world.Truth.Nodes[N1].Standby));
+    }
+
+    [Fact]
+    public void Push_ListIsNoLongerShared_MakesTheLogForgetIt()
+    {
+        var (state, name) = (After(6, "+3000 wait n1 - 1").Truth, ReplicatedFiles.NameOf("www"));
+        Assert.Equal(new NodePair(N1, N2), state.Directories[name].Pair);
+        var failed = new SyncFailed(name, DirectoryCluster.Slot, state.Directories[name].Token, N1, N2, "")
+        {
+            Source = PushSource.Unlisted,
+        };
+
+        var next = Transition.Apply(state, new(state.Version.Value + 1), new(default, "node:n1", [new(failed, "")]));
+
+        Assert.Empty(next.State.Directories);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
+    public void Start_LastOwnerBootsLater_WaitsForIt(int seed)
+    {
+        var world = AfterBothWereOff(lastOwnerMs: 60000, seed);
 
         Assert.Equal((NodeStatus.Up, null), (world.Truth.Nodes[N1].Status, Slot(world).Owner));
         Assert.Contains("drcm resource move ip:web@n1 n1 --accept-loss", Behind(world).Remedy);
@@ -259,12 +338,12 @@ public sealed class OldCopyStories
 
     private static Finding Behind(World world) => Finding(world, "copy-behind");
 
-    private static Finding Finding(World world, string code) =>
-        Assert.Single(Health.Of(world.Statements!.StatusOf(world.Hosts[N1])).Findings, found => found.Code == code);
+    private static Finding Finding(World world, string code, NodeId? on = null) =>
+        Assert.Single(Health.Of(world.Statements!.StatusOf(world.Hosts[on ?? N1])).Findings, f => f.Code == code);
 
     /// <summary>n2 has served alone, and was shut down for so long. n1 has booted 5 s ago.</summary>
-    private static World AfterBothWereOff(int lastOwnerMs) =>
-        After(3, $"+3000 power-off n1 - 20000\n+10000 shutdown n2 - {lastOwnerMs}\n+15000 wait n1 - 1");
+    private static World AfterBothWereOff(int lastOwnerMs, int seed = 3) =>
+        After(seed, $"+3000 power-off n1 - 20000\n+10000 shutdown n2 - {lastOwnerMs}\n+15000 wait n1 - 1");
 
     private static World After(int seed, string steps)
     {

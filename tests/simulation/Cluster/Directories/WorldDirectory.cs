@@ -62,9 +62,9 @@ internal sealed class WorldDirectory
     public bool Deletes => IsList || _world.Definition.Replications[0].Mode == ReplicationMode.Mirror;
 
     public ReplicatedFiles? FilesIn(ClusterState state) =>
-        IsList
-            ? ReplicatedFiles.Of(state, Name, new(DirectoryCluster.Slot.Home, new("n2")))
-            : ReplicatedFiles.Of(state, _world.Definition.Replications[0]);
+        state.Definition is null ? null
+        : IsList ? ReplicatedFiles.Of(state, Name, new(DirectoryCluster.Slot.Home, new("n2")))
+        : ReplicatedFiles.Of(state, _world.Definition.Replications[0]);
 
     public string NewName() => $"line{++_lines}";
 
