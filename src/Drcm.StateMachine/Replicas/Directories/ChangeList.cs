@@ -131,12 +131,16 @@ public sealed class ChangeList
         var moved = _names.Where(c => c.Value.Heir is not null && c.Value.Version > cut.Version).Select(c => c.Key);
         var left = moved.ToHashSet(StringComparer.Ordinal);
         var above = left.SelectMany(ChangeCut.FoldersOf).ToHashSet(StringComparer.Ordinal);
+        // No heir leads from a file's old name through the rename of its folder.
+        var isTrailLost =
+            _names.Values.Any(c => c is { WasFolder: true, Heir: not null }) && cut.Names.Any(n => IsIn(left, n));
         foreach (var name in cut.Gone.ToArray())
         {
             if (!_names.TryGetValue(name, out var change))
                 continue;
             var heirs = Change.HeirsOf(name, _names);
-            if ((hasVanished && change.IsFoundMissing) || heirs.Any(h => above.Contains(h) || IsIn(left, h)))
+            var isDoubtful = isTrailLost || (hasVanished && change.IsFoundMissing);
+            if (isDoubtful || heirs.Any(h => above.Contains(h) || IsIn(left, h)))
                 cut.Hold(name);
             // Only once, or a busy directory would never delete anything.
             change.IsFoundMissing = false;
