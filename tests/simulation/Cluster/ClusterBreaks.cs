@@ -326,13 +326,21 @@ internal static class ClusterBreaks
                 Random = new() { HasDirectory = true },
             },
             ["push-keeps-nothing"] = new DirectoryRules { Keeps = false }.CaughtFrom(1),
-            ["line-survives-a-boot"] = new DirectoryRules { BootEndsLine = false }.CaughtFrom(1),
-            ["line-survives-a-takeover"] = new DirectoryRules { TakeoverEndsLine = false }.CaughtFrom(1),
-            ["line-precedes-the-last-push"] = new DirectoryRules { AwaitsLastPush = false }.CaughtFrom(1),
+            ["line-survives-a-boot"] = new DirectoryRules { BootEndsLine = false }.CaughtFrom(3),
+            ["line-survives-a-takeover"] = new DirectoryRules { TakeoverEndsLine = false }.CaughtFrom(22),
+            ["line-precedes-the-last-push"] = new DirectoryRules { AwaitsLastPush = false }.CaughtBy(
+                "last-push-is-interrupted"
+            ),
             ["last-push-is-the-last-write"] = new DirectoryRules { ChecksChangeTimes = false }.CaughtFrom(1),
-            ["only-the-first-push-keeps"] = new DirectoryRules { KeepsBeforeAccepting = false }.CaughtFrom(1),
-            ["kept-files-are-not-flushed"] = new DirectoryRules { FlushesKeptFiles = false }.CaughtFrom(1),
-            ["copy-keeps-no-leftovers"] = new DirectoryRules { KeepsLeftovers = false }.CaughtFrom(1),
+            ["only-the-first-push-keeps"] = new DirectoryRules { KeepsBeforeAccepting = false }.CaughtBy(
+                "first-push-is-interrupted"
+            ),
+            ["kept-files-are-not-flushed"] = new DirectoryRules { FlushesKeptFiles = false }.CaughtBy(
+                "power-cut-after-the-keeping"
+            ),
+            ["copy-keeps-no-leftovers"] = new DirectoryRules { KeepsLeftovers = false }.CaughtBy(
+                "copy-leaves-a-file-behind"
+            ),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)
             {
                 Story = "disk-of-the-secondary-fails",

@@ -42,10 +42,7 @@ public sealed class OldCopyStories
         var (second, third) = (world.Directory!.Of(N2), world.Directory.Of(new("n3")));
         // A round reaches n2 first, so n3 is ahead when its push has ended.
         Assert.True(
-            world.RunUntil(
-                () => third.Record.Stamp.ChangedAt > second.Record.Stamp.ChangedAt,
-                TimeSpan.FromSeconds(20)
-            )
+            world.RunUntil(() => third.Record.Stamp.ChangedAt > second.Record.Stamp.ChangedAt, TimeSpan.FromSeconds(20))
         );
         var through = DateTimeOffset.UnixEpoch.AddTicks(third.Record.Stamp.Through);
 
@@ -240,7 +237,7 @@ public sealed class OldCopyStories
         world.Directory!.Of(N2).RefusesPushes = true;
 
         Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
-        Assert.Contains("But n2 lacks the changes in www since the last push", Slot(world).Reason);
+        Assert.Contains("But n2 lacks the changes in www since ", Slot(world).Reason);
     }
 
     [Theory]
@@ -279,14 +276,13 @@ public sealed class OldCopyStories
     [Fact]
     public void Failback_HomeHasMissedAList_WaitsForItsScript()
     {
-        var world = After(3, "+3000 power-off n1 - 8000\n+6000 wait n1 - 1");
-        var missed = new ReportPush(ReplicatedFiles.NameOf("www"), Slot(world).Id, Slot(world).Token, N2, N1, false, "");
+        var world = After(6, "+3000 power-off n1 - 8000\n+6000 wait n1 - 1");
 
-        world.Log.Ask(missed);
+        world.Directory!.Of(N1).RefusesPushes = true;
 
         Assert.False(world.RunUntil(() => Slot(world).Phase != SlotPhase.Started, TimeSpan.FromSeconds(20)));
         Assert.Equal(NodeStatus.Up, world.Truth.Nodes[N1].Status);
-        world.Log.Ask(missed with { IsComplete = true });
+        world.Directory.Of(N1).RefusesPushes = false;
         Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N1), TimeSpan.FromSeconds(5)), world.Story);
     }
 

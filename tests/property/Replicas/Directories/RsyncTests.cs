@@ -88,13 +88,14 @@ public sealed class RsyncTests
     [InlineData("ip:app", "", 0)]
     public void Read_GroupOrDelay_NeedsLevelSixAndIsStoredAsWritten(string follows, string option, int features)
     {
-        var definition = Sample.Good(WithGroup($"data, {follows}, /srv/app, mirror{option}"));
+        var read = CmConfigReader.Read(WithGroup($"data, {follows}, /srv/app, mirror{option}"));
+        var definition = read.Definition!;
         var (row, text) = (Assert.Single(definition.Replications), CanonicalText.Render(definition));
 
         Assert.Equal(("ip:app", option.Length > 0 ? 1 : 0), ($"{row.Follows}", row.Delay.TotalSeconds));
         Assert.Contains($"data, {follows}, /srv/app, mirror", text, StringComparison.Ordinal);
         Assert.Equal(option.Length > 0, text.Contains("delay=", StringComparison.Ordinal));
-        Assert.Equal(row, Assert.Single(CmConfigReader.Read(text).Definition!.Replications));
+        Assert.Equal(row, Assert.Single(Sample.Good(CanonicalText.Render(definition, read.Local)).Replications));
         Assert.Equal(row, Assert.Single(StoredText.Read(text).Replications));
         Assert.Equal(text, CanonicalText.Render(StoredText.Read(text)));
         Assert.Equal(features, FeatureTable.Missing(FeatureTable.All, definition, FeatureLevel.Fifth).Length);
@@ -102,9 +103,8 @@ public sealed class RsyncTests
 
     [Fact]
     public void Read_ServiceThatStopsAfterTheAddress_HasNoFindingAboutTheLastPush() =>
-        Assert.DoesNotContain(
-            CmConfigReader.Read(WithGroup("data, ip:app, /srv/app, mirror")).Diagnostics,
-            found => found.What.Contains("push", StringComparison.Ordinal)
+        Assert.DoesNotContain(CmConfigReader.Read(WithGroup("data, ip:app, /srv/app, mirror")).Diagnostics, found =>
+            found.What.Contains("push", StringComparison.Ordinal)
         );
 
     [Fact]

@@ -33,4 +33,7 @@ internal sealed record DirectoryRules
     /// <summary>The broken variant with these rules, which random stories catch from this seed on.</summary>
     public ClusterBreak CaughtFrom(ulong seed) =>
         new(WorldRules.All with { Directories = this }, seed) { Random = new() { HasDirectory = true } };
+
+    /// <summary>The broken variant with these rules, which a kept story catches.</summary>
+    public ClusterBreak CaughtBy(string story) => new(WorldRules.All with { Directories = this }) { Story = story };
 }

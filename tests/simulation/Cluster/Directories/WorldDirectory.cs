@@ -107,7 +107,11 @@ internal sealed class WorldDirectory
             _late.TryGetValue(before, out var late)
             && late.By != folder
             && (late.By.Files[name] == before || late.By.Boot != late.Boot);
-        if (!isLeftToItsWriter && !_superseded.Contains(before) && !_nodes.Values.Any(n => n.Folder.Aside.Contains(before)))
+        if (
+            !isLeftToItsWriter
+            && !_superseded.Contains(before)
+            && !_nodes.Values.Any(n => n.Folder.Aside.Contains(before))
+        )
             _world.Fail($"a push of {from} destroys write {before} on {folder.Host.Id}, and nothing is set aside");
         folder.Put(name, write);
     }
