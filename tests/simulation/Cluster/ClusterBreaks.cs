@@ -325,22 +325,22 @@ internal static class ClusterBreaks
             {
                 Random = new() { HasDirectory = true },
             },
-            ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
-            ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(81),
-            ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
-            ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(3),
-            ["only-the-first-push-keeps"] = new(
-                WorldRules.All with
-                {
-                    Directories = new() { KeepsUntilComplete = false },
-                }
-            )
-            {
-                Story = "first-push-is-interrupted",
-            },
-            ["last-pushes-are-alike"] = (DirectoryRules.All with { NamesLateWrites = false }).CaughtFrom(65),
-            ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
-            ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(65),
+            ["push-keeps-nothing"] = new DirectoryRules { Keeps = false }.CaughtFrom(1),
+            ["line-survives-a-boot"] = new DirectoryRules { BootEndsLine = false }.CaughtFrom(3),
+            ["line-survives-a-takeover"] = new DirectoryRules { TakeoverEndsLine = false }.CaughtFrom(22),
+            ["line-precedes-the-last-push"] = new DirectoryRules { AwaitsLastPush = false }.CaughtBy(
+                "last-push-is-interrupted"
+            ),
+            ["last-push-is-the-last-write"] = new DirectoryRules { ChecksChangeTimes = false }.CaughtFrom(1),
+            ["only-the-first-push-keeps"] = new DirectoryRules { KeepsBeforeAccepting = false }.CaughtBy(
+                "first-push-is-interrupted"
+            ),
+            ["kept-files-are-not-flushed"] = new DirectoryRules { FlushesKeptFiles = false }.CaughtBy(
+                "power-cut-after-the-keeping"
+            ),
+            ["copy-keeps-no-leftovers"] = new DirectoryRules { KeepsLeftovers = false }.CaughtBy(
+                "copy-leaves-a-file-behind"
+            ),
             ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)
             {
                 Story = "disk-of-the-secondary-fails",
