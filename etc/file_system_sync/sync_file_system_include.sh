@@ -208,9 +208,7 @@ sync_list() {
 }
 
 replicate_list() {
-    local name=$1 patience=--nonblock
-    # Run by the daemon before a move, there is no next run: an earlier one is waited for.
-    [ "${DRCM_ACTION:-}" != push ] || patience=--timeout=30
+    local name=$1
     sync_failures=0 push_to='' push_needs='' push_with=hand_to_daemon push_list=$name
     read_cluster_info || exit 1
     BACKUP_USER=${CLUSTER_BACKUP_USER:-${BACKUP_USER:-}}
@@ -240,7 +238,8 @@ replicate_list() {
     check_lists "${sync_lists[@]}"
     [ "$list_is_good" = yes ] || { end_list --failed; exit 1; }
     exec 9>>"$own_lock" || exit 1
-    flock "$patience" 9 ||
+    # The daemon runs the script too, and before a move there is no next run. So an earlier one is waited for.
+    flock --timeout=30 9 ||
         { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
     case $push_to in *:*) push_to="[$push_to]" ;; esac
     logged_in "$LOGfile" run_lists "${sync_lists[@]}"

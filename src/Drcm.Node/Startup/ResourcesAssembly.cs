@@ -107,11 +107,7 @@ internal sealed record ResourcesAssembly(
             copies => loop.Notice((own, _) => own.CopiesSeen(copies)),
             sync,
             new Pusher(PushHistory, sync, tools),
-            new ListScripts(
-                Path.GetDirectoryName(Path.GetFullPath(identity.ConfigFile))!,
-                identity.Local.RunDir,
-                tools
-            ),
+            new ListScripts(Path.GetDirectoryName(Path.GetFullPath(identity.ConfigFile))!, PushHistory.Folder, tools),
             Safety
         );
     }

@@ -1,5 +1,4 @@
 using Drcm.StateMachine.Configuration.Model;
-using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.StateMachine.State;
 
@@ -64,15 +63,27 @@ public sealed record ReplicatedFiles(
 
     /// <returns>Null: it has no slot at present.</returns>
     public static ReplicatedFiles? Of(ClusterState state, string name, NodePair pair) =>
-        ActiveSide.SlotsOfPair(state, pair.Primary, pair.Backup) is [var first, ..] slots
+        SlotsOfPair(state, pair.Primary, pair.Backup) is [var first, ..] slots
             ? new(name, first, MembersOf(state, slots), null, pair)
             : null;
 
-    /// <summary>The node that may push it now.</summary>
-    public ActiveSide OwnerIn(ClusterState state) =>
-        Pair is var (primary, backup)
-            ? ActiveSide.OfPair(state, primary, backup)
-            : ActiveSide.OfResource(state, Slot.Id.Resource);
+    /// <summary>All exclusive slots that are at home on the primary and backed up by the other node.</summary>
+    public static List<SlotState> SlotsOfPair(ClusterState state, NodeId primary, NodeId backup)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        if (state.Definition is not { } definition)
+            return [];
+        var backedUp = definition.Nodes.FirstOrDefault(n => n.Id == backup)?.Backups ?? [];
+        return
+        [
+            .. state.Slots.Values.Where(s =>
+                s.Id.Home == primary && !s.IsRetired && backedUp.Contains(s.Id) && IsExclusive(s)
+            ),
+        ];
+
+        bool IsExclusive(SlotState slot) =>
+            definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource) is { IsExclusive: true };
+    }
 
     /// <summary>Whether the node is meant to have a copy, if it may run the slot.</summary>
     public bool IsFor(NodeId node) => Pair is not { } pair || node == pair.Primary || node == pair.Backup;

@@ -115,7 +115,8 @@ internal static class AsideCommand
         status.SetAside.IsEmpty
             ? $"Nothing is set aside{(WhyIncomplete(status) is null ? "" : $" on {status.Cluster.Node}")}.\n"
             : string.Join('\n', status.SetAside.Select(line => Entry(line, status.At)))
-                + "\nCopy back what you need; drcm aside restore NODE PATH does that for a replicated directory. Then run "
+                + "\nCopy back what you need; drcm aside restore NODE PATH does that for a replicated "
+                + "directory. Then run "
                 + "drcm aside remove NODE PATH.\n";
 
     private static string? WhyIncomplete(ClusterStatus status) =>

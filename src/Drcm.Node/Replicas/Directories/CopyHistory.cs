@@ -27,15 +27,6 @@ internal sealed class CopyHistory(string spoolDir, string runDir)
     /// <summary>The records of the pushes that each directory has had.</summary>
     public CopyRecords Records { get; } = new(Path.Combine(spoolDir, DirectoryName), runDir);
 
-    /// <summary>A file that outlasts the daemon, but no boot.</summary>
-    public static string RunFileOf(string runDir, string name) => Path.Combine(runDir, DirectoryName, name);
-
-    public static void WriteRunFile(string runDir, string name, string text)
-    {
-        Directory.CreateDirectory(RunFileOf(runDir, ""));
-        RunFile.ReplacePrivately(runDir, RunFileOf(runDir, name), text);
-    }
-
     public static string KeyOf(CopyName name) => name.IsList ? ListPrefix + name.Name : $"row-{name.Name}";
 
     /// <exception cref="IOException">The file is damaged or cannot be read. Then no push to or from this copy is

@@ -20,7 +20,7 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
     private readonly Lock _lock = new();
     private CopyRecord _stored = stored;
     private CopyLine? _line = BestEffort.Read(
-        () => CopyLine.Parse(File.ReadAllText(CopyHistory.RunFileOf(runDir, key))),
+        () => CopyLine.Parse(File.ReadAllText(Path.Combine(runDir, CopyHistory.DirectoryName, key))),
         null
     );
     private TimeSpan _flushAt;
@@ -156,9 +156,10 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
         if (line == _line)
             return;
         _line = line;
-        if (CopyHistory.RunFileOf(runDir, key) is var file && File.Exists(file))
+        var file = Path.Combine(runDir, CopyHistory.DirectoryName, key);
+        if (File.Exists(file))
             File.Delete(file);
-        if (line is not null)
-            BestEffort.Do(() => CopyHistory.WriteRunFile(runDir, key, line.ToString()));
+        if (line is not null && BestEffort.Do(() => System.IO.Directory.CreateDirectory(Path.GetDirectoryName(file)!)))
+            BestEffort.Do(() => RunFile.ReplacePrivately(runDir, file, line.ToString()));
     }
 }

@@ -2,7 +2,6 @@ using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Directories.Sending;
-using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
@@ -18,7 +17,7 @@ namespace Drcm.Node.Replicas.Directories;
 /// <content>Answers to <c>drcm sync</c> and <c>drcm aside restore</c>, and findings for the status.</content>
 internal sealed partial class Replicator
 {
-    private const int RefusedCode = ControlRoutes.Refused;
+    private const int RefusedCode = ScriptRequest.RefusedCode;
 
     /// <param name="user">The caller. The rsync of a script runs as that user.</param>
     public async Task<ImmutableArray<ControlAnswer>> AnswerAsync(
@@ -105,7 +104,7 @@ internal sealed partial class Replicator
                 rows.Count == 0 ? "add a row to [CM_REPLICATION]"
                 : Nearest.To(request.Name, rows) is { } near ? $"did you mean {near}?"
                 : $"there are {string.Join(", ", rows)}";
-            return [ControlAnswer.Refused($"there is no replication {request.Name}", remedy, ControlRoutes.Usage)];
+            return [ControlAnswer.Refused($"there is no replication {request.Name}", remedy, ScriptRequest.UsageCode)];
         }
         var owner = ActiveSide.OfResource(state, row.Follows);
         if (PushRule.WhyNotPush(owner, _self, LeaseLeft) is { } whyNot)

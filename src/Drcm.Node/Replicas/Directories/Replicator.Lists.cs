@@ -19,8 +19,8 @@ internal sealed partial class Replicator
 
     private ListUse? UseOf(ReplicatedFiles files) => Links.Scripts.All.GetValueOrDefault(CopyName.Of(files).Name);
 
-    /// <summary>Ends the scripts that may no longer push. Runs the script for a node that has missed pushes, because a
-    /// failback or a move would otherwise wait for cron.</summary>
+    /// <summary>Ends the scripts that may no longer push. Runs the script for a node that has missed pushes, or has
+    /// had none under this token, because a failback or a move would otherwise wait for cron.</summary>
     private async Task CheckListAsync(ClusterState state, ReplicatedFiles files, CancellationToken cancellationToken)
     {
         var (name, owner, to) = (CopyName.Of(files), files.OwnerIn(state), files.Pair!.Value.Other(_self));
@@ -32,7 +32,10 @@ internal sealed partial class Replicator
                 return;
             var (known, schedule) = (state.Directories.GetValueOrDefault(files.Name), ScheduleOf(name, to));
             var (epoch, isUp) = (PushRule.EpochOf(state, files.Name, to), state.Nodes[to].Status == NodeStatus.Up);
-            var isMissed = isUp ? known?.On(to) is { IsBehind: true, Claim: not CopyClaim.Held } : known is null;
+            var isMissed = isUp
+                ? known?.On(to) is { Claim: not CopyClaim.Held } copy
+                    && (copy.IsBehind || Results.Newest(files.Name, to)?.Token != owner.Token)
+                : known is null;
             if (
                 !isMissed
                 || !schedule.IsDue(PollInterval, ListTimeout, owner.Token, epoch)

@@ -181,7 +181,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             var (schedule, feed) = (ScheduleOf(place.Name, to), hasDelay ? Links.Pusher.FeedOf(place, to) : null);
             var interval =
                 feed?.IsDue(row, now) == true ? row.Delay
-                : hasDelay ? StampInterval
+                : hasDelay && feed?.Changes.OverflowedAt is null ? StampInterval
                 : row.Every;
             isUrgent |= feed?.Changes is { ChangedAt: not null, OverflowedAt: null } && !schedule.HasFailed;
             if (schedule.Busy.CurrentCount == 0)

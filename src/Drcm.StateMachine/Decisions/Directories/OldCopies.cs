@@ -75,7 +75,9 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             where newer > 0
             select new CopyLag(newer, $"{node} has an older copy of {pair.Row.Name}", Lack(pair.Known, node))
         ).ToList();
-        return lags is [var first, ..] ? first with { Newer = lags.Sum(lag => lag.Newer) } : null;
+        return lags is [var first, ..]
+            ? new(lags.Sum(lag => lag.Newer), first.Clause, string.Join("; ", lags.Select(lag => lag.Lack)))
+            : null;
     }
 
     /// <summary>All slots that one node runs for another fail back together, after the home node has received every
@@ -83,7 +85,8 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
     public override FailbackVerdict? HoldsFailback(Running running)
     {
         var (home, owner) = (running.Home, running.Owner);
-        if (Of(running.Unit, home).FirstOrDefault(pair => pair.Known.On(home).IsFailbackFutile).Row is { } failed)
+        var beside = All.Where(pair => pair.Row.Slot.Id.Home == home && pair.Row.Slot.Owner == owner).ToList();
+        if (beside.Find(pair => pair.Known.On(home).IsFailbackFutile).Row is { } failed)
         {
             var (why, command) = (Futile(failed.Name, home.Value), Moving(running.Names[0], home.Value));
             return new(Cause: null, Awaited: $"you run {command}: {why}")
@@ -91,13 +94,19 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 Explanation = $"{why}; {command} tries again",
             };
         }
-        if (running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).FirstOrDefault() is not { } name)
+        var lists = beside
+            .Where(pair => pair.Row.Pair is not null && pair.Known.On(home).IsBehind)
+            .Select(l => l.Row.Name);
+        if (
+            running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).Concat(lists).FirstOrDefault()
+            is not { } name
+        )
             return null;
+        var look = ReplicatedFiles.ListOf(name) is null ? "drcm sync status" : "journalctl -t drcm-sync";
         return new FailbackVerdict(Cause: null, Awaited: $"{home} has a complete copy of {name}")
         {
             Explanation =
-                $"{home} can take it home again when it has a complete copy of {name}: "
-                + $"drcm sync status on {owner}",
+                $"{home} can take it home again when it has a complete copy of {name}: " + $"{look} on {owner}",
         };
     }
 

@@ -31,7 +31,8 @@ internal static class ReportPushCommand
         {
             plan.Emit(
                 new NodeActivated(command.From),
-                $"the last push of {command.Name} to {command.To} has failed: the standby of {command.From} is cancelled"
+                $"the last push of {command.Name} to {command.To} has failed: the standby of "
+                    + $"{command.From} is cancelled"
             );
         }
     }

@@ -34,7 +34,7 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
         ArgumentNullException.ThrowIfNull(state);
         if (state.Definition is null)
             return Nobody("the cluster is not configured yet");
-        var slots = SlotsOfPair(state, primary, backup);
+        var slots = ReplicatedFiles.SlotsOfPair(state, primary, backup);
         if (slots.Count == 0)
             return Nobody(
                 $"{backup} backs up no address, crontab or exclusive resource of {primary}: nothing says which of the "
@@ -50,25 +50,16 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
             : Nobody($"{first.Owner} runs them, neither {primary} nor {backup}");
     }
 
-    /// <summary>All exclusive slots that are at home on the primary and backed up by the other node.</summary>
-    public static List<SlotState> SlotsOfPair(ClusterState state, NodeId primary, NodeId backup)
-    {
-        ArgumentNullException.ThrowIfNull(state);
-        if (state.Definition is not { } definition)
-            return [];
-        var backedUp = definition.Nodes.FirstOrDefault(n => n.Id == backup)?.Backups ?? [];
-        return
-        [
-            .. state.Slots.Values.Where(s =>
-                s.Id.Home == primary && !s.IsRetired && backedUp.Contains(s.Id) && IsExclusive(s)
-            ),
-        ];
-
-        bool IsExclusive(SlotState slot) =>
-            definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource) is { IsExclusive: true };
-    }
-
     private static ActiveSide Nobody(string why) => new(null, LogIndex.None, why);
 
     private static string Phase(SlotState slot) => slot.Phase.ToString().ToLowerInvariant();
+}
+
+public static class ActiveSides
+{
+    /// <summary>The node that may push the row or list now.</summary>
+    public static ActiveSide OwnerIn(this ReplicatedFiles files, ClusterState state) =>
+        files.Pair is var (primary, backup)
+            ? ActiveSide.OfPair(state, primary, backup)
+            : ActiveSide.OfResource(state, files.Slot.Id.Resource);
 }

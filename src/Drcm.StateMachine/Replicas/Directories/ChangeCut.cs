@@ -42,7 +42,7 @@ public sealed class ChangeCut
     public bool HasLinkedWrite { get; private set; }
 
     /// <summary>The oldest write that the push leaves out; null: there is none.</summary>
-    public TimeSpan? UnsentSince { get; private set; }
+    public TimeSpan? UnsentSince { get; internal set; }
 
     internal long Version { get; }
 
@@ -88,6 +88,9 @@ public sealed class ChangeCut
     /// <summary>Whether a file that a scan has found on the owner is gone.</summary>
     public bool HasVanished(Func<string, TreeFile> look) =>
         _taken.Any(c => c.Value.IsFound && look(c.Key).Kind == FileKind.Missing);
+
+    /// <summary>Holds back the deletions that are renames, because the files have not arrived.</summary>
+    public void HoldRenames() => Gone.Where(name => _taken[name].Heir is not null).ToList().ForEach(Hold);
 
     /// <summary>Leaves a link or a deletion to the next push.</summary>
     public void Hold(string name)

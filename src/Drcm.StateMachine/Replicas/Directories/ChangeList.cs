@@ -52,7 +52,9 @@ public sealed class ChangeList
         if (Listed(name, now) is not { } change)
             return;
         (change.Version, change.Last, change.WaitsSince) = (++_version, now, null);
-        change.IsNew = kind == ChangeKind.Created ? !isListed : change.IsNew;
+        // A run over the whole tree, or over the directory itself, also sends names that its cut lacks.
+        if (kind == ChangeKind.Created)
+            change.IsNew = !isListed && _scan is null && !_names.ContainsKey("");
         change.IsOpen = kind == ChangeKind.Written || (change.IsOpen && kind == ChangeKind.Touched);
         change.IsRemoved = kind is ChangeKind.Removed or ChangeKind.FolderLeft;
         change.IsWritten |= kind == ChangeKind.Written;
@@ -116,12 +118,16 @@ public sealed class ChangeList
         foreach (var (_, change) in taken)
             change.IsNew = false;
         ChangedAt = null;
+        var unsent = _names.Values.Where(c => c is { IsOpen: true } && c.WaitsSince > due).Min(c => c.WaitsSince);
         return new(
             taken.ToDictionary(c => c.Key, c => c.Value with { }, StringComparer.Ordinal),
             _version,
             _scannedVersion,
             due
-        );
+        )
+        {
+            UnsentSince = unsent,
+        };
     }
 
     /// <summary>Holds back each deletion whose file may not have arrived under its new name.</summary>
@@ -152,7 +158,12 @@ public sealed class ChangeList
     {
         foreach (var name in cut.Names)
         {
-            if (_names.GetValueOrDefault(name) is not { } change || change.Version > cut.Version)
+            if (_names.GetValueOrDefault(name) is not { } change)
+                continue;
+            // A large file that is written all the time has to wait again.
+            if (change.Version > cut.Version && cut.Files.Contains(name))
+                (change.First, change.IsMovedIn) = (now, false);
+            if (change.Version > cut.Version)
                 continue;
             if (cut.Held.Contains(name))
                 ChangedAt ??= now;
@@ -190,18 +201,20 @@ public sealed class ChangeList
             return null;
         if (isWatched)
             _scan?.Listed.Add(name);
-        return _names.TryGetValue(name, out var change) ? change : _names[name] = new(now) { Last = now };
+        return _names.TryGetValue(name, out var change) ? change : _names[name] = new() { First = now, Last = now };
     }
 }
 
 /// <summary>What a <see cref="ChangeList"/> knows about one name.</summary>
-/// <param name="First">The oldest change that was not sent.</param>
-internal sealed record Change(TimeSpan First)
+internal sealed record Change
 {
     /// <summary>Ends a circle of renames.</summary>
     private const int RenamesMax = 1000;
 
     public long Version { get; set; }
+
+    /// <summary>The oldest change that was not sent.</summary>
+    public TimeSpan First { get; set; }
 
     public TimeSpan Last { get; set; }
 

@@ -66,7 +66,7 @@ public sealed partial record RsyncJob(
         "^(-[avqPhzrlptgoDAXHS]+|--(archive|hard-links|acls|xattrs|sparse|force|protect-args|delay-updates|delete-delay"
             + "|numeric-ids|stats|no-h|verbose|quiet|progress|partial|human-readable|compress)"
             + "|--(timeout|modify-window|bwlimit|chown|usermap|groupmap)=.*|--(exclude=|filter=- )(?![-+] |!$).+)$",
-        RegexOptions.None,
+        RegexOptions.ExplicitCapture,
         Timeout.Infinite
     )]
     private static partial Regex Plain();

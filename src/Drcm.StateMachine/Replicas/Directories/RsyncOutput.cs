@@ -33,6 +33,9 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
     public static bool IsUnreadable(int? exitCode, string output) =>
         exitCode == Partial && Has(output, "[sender] ", "read errors mapping", "send_files failed to open");
 
+    /// <summary>Whether the receiving side has reported an error.</summary>
+    public static bool HasFailedThere(string output) => Has(output, "[generator] ", "[receiver] ", "[Receiver] ");
+
     /// <summary>What the receiving side could not store. The messages of rsync name the function that failed.</summary>
     public static FileExtras Refused(int? exitCode, string output) =>
         exitCode != Partial

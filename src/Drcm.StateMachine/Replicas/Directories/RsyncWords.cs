@@ -41,8 +41,8 @@ public sealed record RsyncWords(RsyncJob Job, string Lock, FileExtras Extras, bo
     public ImmutableArray<string> Scan() =>
         Run(
             from option in Job.Options
-            let loud = option is ['-', not '-', ..] && option.Skip(1).All(char.IsAsciiLetter)
-                ? string.Concat(option.Where(letter => letter is not ('q' or 'u')))
+            let loud = option is ['-', not '-', ..] && option.Skip(1).All(char.IsAsciiLetterOrDigit)
+                ? string.Concat(option.Where(letter => letter is not ('q' or 'u' or '8')))
                 : option
             where loud.Split('=')[0] is not ("-" or "--quiet" or "--update" or "--max-delete" or "--8-bit-output")
             where !RsyncJob.IsDeleting(loud) || loud == "--delete-excluded"

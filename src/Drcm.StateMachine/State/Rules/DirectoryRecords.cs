@@ -127,9 +127,12 @@ internal static class DirectoryRecords
         private DirectoryCopy Passed(DirectoryCopy copy, DirectoryCopy started)
         {
             copy = copy with { HasBooted = false, IsAccepted = false, HasMissedLastPush = false, SharesFault = false };
+            var isChosen = started is { Claim: CopyClaim.Held, IsAccepted: true };
+            // It was held only for changes of the copy that serves again.
+            if (isChosen && copy.Claim == CopyClaim.Held && copy.Token == started.Token && !copy.IsNewerThan(started))
+                return copy with { Claim = CopyClaim.None };
             if (!started.IsOld || !copy.IsNewerThan(started) || copy.Claim == CopyClaim.Held)
                 return copy;
-            var isChosen = started is { Claim: CopyClaim.Held, IsAccepted: true };
             return Behind(copy) with { Claim = isChosen ? CopyClaim.Overruled : CopyClaim.Held };
         }
 

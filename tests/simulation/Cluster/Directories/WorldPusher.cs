@@ -98,7 +98,10 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     private bool IsPlanned(SlotState slot) =>
         slot.MoveTarget is not null
         || Host.Projection!.Nodes[Host.Id] is { Standby: StandbyKind.Operator or StandbyKind.Shutdown }
-        || (slot.Id.Home != Host.Id && Host.Projection.Nodes[Host.Id] is { Standby: 0, Unfit.IsEmpty: true });
+        || (
+            slot.Id.Home != Host.Id
+            && Host.Projection.Nodes[Host.Id] is { Standby: StandbyKind.None, Unfit.IsEmpty: true }
+        );
 
     private ImmutableArray<NodeId> Targets() =>
         PushRule.Targets(Host.Projection!, directory.FilesIn(Host.Projection!)!, Host.Id);

@@ -38,7 +38,8 @@ internal sealed class AsideRestorer(RsyncRuns runs, DataSafety safety, AsideRest
         var directory = _words.Job.Directory;
         return
         [
-            $"{_restored.Count} file{(_restored.Count == 1 ? "" : "s")} {(isDryRun ? "would be " : "")}restored to {directory}",
+            $"{_restored.Count} file{(_restored.Count == 1 ? "" : "s")} "
+                + $"{(isDryRun ? "would be " : "")}restored to {directory}",
             .. Shown(isDryRun ? _restored.Order(StringComparer.Ordinal) : []),
             .. Said(_replacedIn.Length > 0, $"The files that they replace are in {_replacedIn}"),
             .. Said(
@@ -91,7 +92,8 @@ internal sealed class AsideRestorer(RsyncRuns runs, DataSafety safety, AsideRest
         string[] existing = replaces
             ? ["--backup", $"--backup-dir={Reserve()}/{PeerAnswer.NewSubfolder()}"]
             : ["--ignore-existing"];
-        await runs.WithListAsync(names, list =>
+        // rsync would skip a name that begins like a comment, and ./ would send the mode of the folder.
+        await runs.WithListAsync(names.Select(name => $"/{name}"), list =>
             runs.SendAsync(_words, words =>
                 words.Restore(folder, isRemote, [.. existing, "--no-implied-dirs", "--from0", $"--files-from={list}"])
             )

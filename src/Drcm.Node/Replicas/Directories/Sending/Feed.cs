@@ -12,17 +12,20 @@ namespace Drcm.Node.Replicas.Directories.Sending;
 internal sealed class Source(string directory, CopyLine line, bool takesNames) : IDisposable
 {
     private readonly TreeWatch _watch = new(directory, takesNames);
-    private readonly TimeSpan _since = MonotonicClock.Now;
     private readonly bool _isLocal = DirectoryInspector.IsLocal(directory);
 
     public LogIndex Token => line.Token;
 
     public ConcurrentDictionary<NodeId, Feed> Feeds { get; } = new();
 
-    /// <summary>After a failure of inotify, each minute brings another try.</summary>
-    public bool Serves(CopyLine present) =>
+    /// <summary>After a failure of inotify, it is tried again by a push that scans and sends everything anyway.
+    /// </summary>
+    public bool Serves(CopyLine present, PushOrder order) =>
         (line.Name, line.Token) == (present.Name, present.Token)
-        && (_watch.Problem.Length == 0 || MonotonicClock.Now - _since < TimeSpan.FromMinutes(1));
+        && (
+            _watch.Problem.Length == 0
+            || order is not ({ Kind: PushKind.Manual } or { Kind: PushKind.Scheduled, Delay.Ticks: 0 })
+        );
 
     /// <summary>A node that has been away gets a new feed, which begins with a scan.</summary>
     public async Task<Feed> FeedAsync(PushOrder order, CancellationToken cancellationToken)
@@ -52,6 +55,7 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
     private static readonly TimeSpan ScanInterval = TimeSpan.FromDays(1);
 
     private long? _gapsAtScan;
+    private long _doubts;
     private bool _hasMissed;
 
     public LogIndex Epoch => epoch;
@@ -76,7 +80,9 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
     /// <summary>Whether the list has every change, so that a last push needs no scan.</summary>
     public bool IsTrusted => !HasGap && isLocal && !_hasMissed;
 
-    private bool HasGap => _gapsAtScan is null || _gapsAtScan != watch.Gaps || Changes.OverflowedAt is not null;
+    private long? Gaps => watch.Gaps + Interlocked.Read(ref _doubts);
+
+    private bool HasGap => _gapsAtScan is null || _gapsAtScan != Gaps || Changes.OverflowedAt is not null;
 
     /// <summary>Uses the list, with all changes up to now.</summary>
     public T With<T>(Func<ChangeList, T> use)
@@ -96,7 +102,7 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
         });
 
     /// <summary>Notes that the watcher has not named everything.</summary>
-    public void Distrust() => _gapsAtScan = null;
+    public void Distrust() => Interlocked.Increment(ref _doubts);
 
     /// <summary>Has the next push begin with a scan.</summary>
     public void Rescan() => (_gapsAtScan, Scanned) = (null, null);
@@ -107,7 +113,7 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
         var (wasTrusted, gaps) = With(changes =>
         {
             changes.BeginScan();
-            return (!HasGap, watch.Gaps);
+            return (!HasGap, Gaps);
         });
         var (ticks, at, isComplete) = (TimeProvider.System.GetUtcNow().UtcTicks, MonotonicClock.Now, false);
         try
@@ -119,7 +125,7 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
         {
             var hasMissed = With(changes => changes.EndScan(isComplete));
             if (isComplete)
-                (_gapsAtScan, _hasMissed) = (gaps, hasMissed && wasTrusted && gaps == watch.Gaps);
+                (_gapsAtScan, _hasMissed) = (gaps, hasMissed && wasTrusted && gaps == Gaps);
         }
         Scanned = (ticks, at, MonotonicClock.Now - at);
     }

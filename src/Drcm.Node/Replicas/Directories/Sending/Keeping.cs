@@ -98,7 +98,8 @@ internal sealed class Keeping(
         {
             throw new PushException(
                 PushOutcome.Failed,
-                $"{words.Job.User} cannot keep the files that the push replaces in {AsideFolder} on {runs.Order.To}, so "
+                $"{words.Job.User} cannot keep the files that the push replaces in {AsideFolder} on "
+                    + $"{runs.Order.To}, so "
                     + $"they stay; drcm logs {runs.Order.Follows} says why"
             );
         }
@@ -111,7 +112,8 @@ internal sealed class Keeping(
     private PushException NoRoom(string what) =>
         new(
             PushOutcome.Failed,
-            $"{runs.Order.To} has no room in {AsideFolder} to keep {what} that the push would replace; make room there, "
+            $"{runs.Order.To} has no room in {AsideFolder} to keep {what} that the push would replace; "
+                + "make room there, "
                 + $"or move those files out of {words.Job.Directory} on {runs.Order.To}"
         );
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -26,9 +27,10 @@ internal sealed record ListUse(NodePair Pair, string User, bool IsShared)
     public string? Failure { get; set; }
 }
 
-/// <summary>The scripts <c>file_system_sync/sync_LIST.sh</c> that have run since the boot. The daemon runs them itself
-/// when the other node returns, and before a planned move, so that neither waits for cron.</summary>
-internal sealed class ListScripts(string configurationDirectory, string runDir, PushTools tools)
+/// <summary>The scripts <c>file_system_sync/sync_LIST.sh</c> that have run on this node. The daemon runs them
+/// itself after a start, when the other node returns, and before a planned move, so that none of these waits for cron.
+/// The spool remembers those of both nodes, because the log does.</summary>
+internal sealed class ListScripts(string configurationDirectory, string folder, PushTools tools)
 {
     /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
     public const int ListsMax = 64;
@@ -36,7 +38,7 @@ internal sealed class ListScripts(string configurationDirectory, string runDir, 
     private const string Prefix = "script-";
 
     public ConcurrentDictionary<string, ListUse> All { get; } =
-        new(BestEffort.Read(() => Read(CopyHistory.RunFileOf(runDir, "")), []), StringComparer.Ordinal);
+        new(BestEffort.Read(() => Read(folder), []), StringComparer.Ordinal);
 
     /// <summary>Notes a request of a script.</summary>
     /// <param name="isFirst">It begins a run. Cron may do that while the last run still pushes.</param>
@@ -47,7 +49,15 @@ internal sealed class ListScripts(string configurationDirectory, string runDir, 
             return known;
         var use = new ListUse(pair, user, request.IsShared) { Revision = isFirst ? request.Rules : "" };
         var text = $"{pair.Primary}\n{pair.Backup}\n{user}\n{use.IsShared}\n";
-        BestEffort.Do(() => CopyHistory.WriteRunFile(runDir, Prefix + request.Name, text));
+        if (known is null ? use.IsShared : (known.Pair, known.User, known.IsShared) != (pair, user, use.IsShared))
+        {
+            BestEffort.Do(() =>
+                DurableFile.Replace(
+                    Path.Combine(Directory.CreateDirectory(folder).FullName, Prefix + request.Name),
+                    Encoding.UTF8.GetBytes(text)
+                )
+            );
+        }
         return All[request.Name] = known is null ? use : use with { Orders = known.Orders, Named = known.Named };
     }
 
@@ -64,7 +74,7 @@ internal sealed class ListScripts(string configurationDirectory, string runDir, 
         if (!File.Exists(script))
             return $"there is no {script}; give the script of the list that name";
         if (!All.TryGetValue(list, out var use))
-            return $"sync_{list}.sh has not run on {tools.Self} since its boot; run it";
+            return $"sync_{list}.sh has never run on {tools.Self}; run it";
         var call = new ScriptCall
         {
             Resource = follows,
@@ -87,8 +97,8 @@ internal sealed class ListScripts(string configurationDirectory, string runDir, 
         [
             .. from path in Directory.GetFiles(folder, $"{Prefix}*")
             let lines = File.ReadAllLines(path)
-            where lines.Length >= 4
-            let use = new ListUse(new(new(lines[0]), new(lines[1])), lines[2], lines[3] == bool.TrueString)
+            where lines is [_, _, _, "True", ..] && !path.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal)
+            let use = new ListUse(new(new(lines[0]), new(lines[1])), lines[2], IsShared: true)
             select KeyValuePair.Create(Path.GetFileName(path)[Prefix.Length..], use),
         ];
 }

@@ -50,9 +50,7 @@ internal sealed class Pusher(CopyHistory copies, PushReceiver receiver, PushTool
         try
         {
             var words = new RsyncWords(order.Job, feed.ScanLock, DirectoryInspector.ExtrasOf(order.Job.Directory));
-            var transfer = new Transfer(new(tools, order, cancellationToken), feed, () => { });
-            await transfer.ScanAsync(words);
-            transfer.ThrowIfPartial();
+            await new Transfer(new(tools, order, cancellationToken), feed, () => { }).ScanAsync(words);
         }
         catch (PushException)
         {
@@ -199,7 +197,8 @@ internal sealed class Pusher(CopyHistory copies, PushReceiver receiver, PushTool
         new(
             new PushResult(
                 PushOutcome.Refused,
-                $"{place.Directory} is empty, and is not pushed because that could empty the other copies; mount it, or "
+                $"{place.Directory} is empty, and is not pushed because that could empty the other "
+                    + "copies; mount it, or "
                     + "create a file in it",
                 PushSource.Empty
             )
@@ -210,7 +209,7 @@ internal sealed class Pusher(CopyHistory copies, PushReceiver receiver, PushTool
         lock (_sources)
         {
             var key = (order.Place.Name, order.Place.Directory);
-            if (_sources.GetValueOrDefault(key) is { } known && known.Serves(line))
+            if (_sources.GetValueOrDefault(key) is { } known && known.Serves(line, order))
                 return known;
             _sources.GetValueOrDefault(key)?.Dispose();
             return _sources[key] = new(order.Place.Directory, line, order.Job.TakesNames);

@@ -58,7 +58,10 @@ internal sealed class RsyncRuns(PushTools tools, PushOrder order, CancellationTo
         Statistics = Statistics.Plus(RsyncOutput.Read(result.Output));
         _output.Append(result.Output);
         // Only a run without these errors shows that all files have arrived.
-        if (RsyncOutput.Refused(result.ExitCode, result.Output) is var refused && (refused & ~Refused) != 0)
+        if (
+            RsyncOutput.Refused(result.ExitCode, result.Output) is var refused
+            && (refused & ~Refused) != FileExtras.None
+        )
         {
             Refused |= refused;
             result = await RunAsync(command(words with { Extras = words.Extras & ~Refused }));

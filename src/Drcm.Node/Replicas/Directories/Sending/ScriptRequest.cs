@@ -1,4 +1,3 @@
-using Drcm.Node.Service.Control;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Replicas.Directories;
@@ -12,6 +11,9 @@ namespace Drcm.Node.Replicas.Directories.Sending;
 /// <param name="HasLease">Without one, a node only knows which node was active last.</param>
 internal sealed record ScriptRequest(SyncRequest Request, NodePair Pair, NodeId Self, ActiveSide Owner, bool HasLease)
 {
+    public const int RefusedCode = 1;
+    public const int UsageCode = 2;
+
     public CopyName Name => new(Request.Name, IsList: true);
 
     public NodeId To => Pair.Other(Self);
@@ -26,7 +28,7 @@ internal sealed record ScriptRequest(SyncRequest Request, NodePair Pair, NodeId 
         );
 
     public static ControlAnswer Refused(string why) =>
-        ControlAnswer.Refused(why, "the next run of the script pushes again", ControlRoutes.Refused);
+        ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
 
     /// <summary>Validates a request, and finds its two nodes.</summary>
     /// <returns>The refusal; null: the request is valid.</returns>
@@ -46,11 +48,7 @@ internal sealed record ScriptRequest(SyncRequest Request, NodePair Pair, NodeId 
                 "name an absolute path below /, without .. and quotes"
             );
         if (definition is null)
-            return ControlAnswer.Refused(
-                "the cluster is not configured yet",
-                "wait until it is",
-                ControlRoutes.Refused
-            );
+            return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
         if (Find(request.Primary) is not { } first)
             return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
         if (Find(request.Backup) is not { } second)
@@ -67,8 +65,7 @@ internal sealed record ScriptRequest(SyncRequest Request, NodePair Pair, NodeId 
                 )
                 ?.Id;
 
-        static ControlAnswer Wrong(string what, string remedy) =>
-            ControlAnswer.Refused(what, remedy, ControlRoutes.Usage);
+        static ControlAnswer Wrong(string what, string remedy) => ControlAnswer.Refused(what, remedy, UsageCode);
 
         static ControlAnswer Unknown(string name, string variable) =>
             Wrong(

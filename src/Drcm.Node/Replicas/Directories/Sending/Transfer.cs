@@ -10,7 +10,7 @@ namespace Drcm.Node.Replicas.Directories.Sending;
 /// <param name="check">Throws if the directory must no longer be pushed.</param>
 internal sealed class Transfer(RsyncRuns runs, Feed feed, Action check)
 {
-    /// <summary>A scan that could not read some files. The others are sent, but nothing is deleted.</summary>
+    /// <summary>A scan that could not read some files here. The others are sent, but nothing is deleted.</summary>
     private ScriptResult? _partial;
 
     private long? _scannedAt;
@@ -22,8 +22,9 @@ internal sealed class Transfer(RsyncRuns runs, Feed feed, Action check)
 
     /// <summary>Adds the names that differ to the feed.</summary>
     /// <param name="found">Also receives each of them, on another thread.</param>
-    public Task ScanAsync(RsyncWords words, Action<ScanLine>? found = null) =>
-        feed.ScanAsync(async () =>
+    public async Task ScanAsync(RsyncWords words, Action<ScanLine>? found = null)
+    {
+        await feed.ScanAsync(async () =>
         {
             _scannedAt = TimeProvider.System.GetUtcNow().UtcTicks;
             var deletes = Order.Job.Deletes;
@@ -38,11 +39,15 @@ internal sealed class Transfer(RsyncRuns runs, Feed feed, Action check)
                         feed.Changes.Found(line with { Name = line.Twin }, MonotonicClock.Now);
                 }
             });
-            if (result.ExitCode == RsyncOutput.Partial)
+            // What the receiver cannot read would not be kept.
+            if (RsyncOutput.IsUnreadable(result.ExitCode, result.Output) && !RsyncOutput.HasFailedThere(result.Output))
                 _partial = result;
             else
                 runs.Require(result);
         });
+        if (_partial is not null)
+            feed.Rescan();
+    }
 
     /// <returns>The wall clock time up to which the receiver has all writes now, and that of the newest one.</returns>
     /// <exception cref="PushException">Not all has arrived.</exception>
@@ -73,7 +78,17 @@ internal sealed class Transfer(RsyncRuns runs, Feed feed, Action check)
 
     private async Task SendNamesAsync(RsyncWords words, ChangeCut cut, long listedAt)
     {
-        await SendAsync(words, cut.Files, areLinks: false);
+        try
+        {
+            await SendAsync(words, cut.Files, areLinks: false);
+        }
+        catch (PushException e) when (_partial is null && RsyncOutput.IsFull(e.Result.Rsync?.Output ?? ""))
+        {
+            // The deletions may make room for the next attempt.
+            cut.HoldRenames();
+            await DeleteAsync(words, cut);
+            throw;
+        }
         var tree = new Tree(Order.Job.Directory);
         // A link that has changed again may lead to files that were not sent.
         foreach (
@@ -81,19 +96,24 @@ internal sealed class Transfer(RsyncRuns runs, Feed feed, Action check)
         )
             cut.Hold(link);
         await SendAsync(words, cut.Links, areLinks: true);
-        ThrowIfPartial();
+        if (_partial is not null)
+            runs.Require(_partial);
         if (cut.Gone.Count > 0 && Order.Kind != PushKind.Last)
         {
             var hasVanished = cut.HasVanished(new Tree(Order.Job.Directory).Look);
             feed.With(changes => changes.HoldRenamed(cut, hasVanished));
         }
-        if (cut.Gone.Count > 0)
-        {
-            var rules = feed.With(changes => changes.RulesFor(cut));
-            check();
-            await runs.WithListAsync(rules, list => runs.SendAsync(words, each => each.Deletions(list)));
-        }
+        await DeleteAsync(words, cut);
         feed.With(changes => changes.Sent(cut, MonotonicClock.Now));
+    }
+
+    private async Task DeleteAsync(RsyncWords words, ChangeCut cut)
+    {
+        if (cut.Gone.Count == 0)
+            return;
+        var rules = feed.With(changes => changes.RulesFor(cut));
+        check();
+        await runs.WithListAsync(rules, list => runs.SendAsync(words, each => each.Deletions(list)));
     }
 
     private Task SendAsync(RsyncWords words, HashSet<string> names, bool areLinks) =>
@@ -125,14 +145,5 @@ internal sealed class Transfer(RsyncRuns runs, Feed feed, Action check)
             if (!isDone && overflowedAt is not null)
                 feed.With(changes => changes.Reset(overflowedAt));
         }
-    }
-
-    /// <exception cref="PushException">The scan could not read some files.</exception>
-    public void ThrowIfPartial()
-    {
-        if (_partial is null)
-            return;
-        feed.Rescan();
-        runs.Require(_partial);
     }
 }

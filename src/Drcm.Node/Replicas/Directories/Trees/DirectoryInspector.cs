@@ -64,7 +64,7 @@ internal static partial class DirectoryInspector
                 && !Directory.EnumerateFileSystemEntries(entry).Any()
             );
 
-    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be set aside by a hard link, so
+    /// <summary>Whether the directory is or contains a mount point. Then some files cannot be hard-linked, so
     /// the push first checks that there is room to copy them.</summary>
     public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;
 

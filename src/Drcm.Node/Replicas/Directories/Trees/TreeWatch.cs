@@ -131,7 +131,7 @@ internal sealed unsafe partial class TreeWatch : IDisposable
             wake.Wait(null, inotify);
             lock (Lock)
                 Drain();
-            Thread.Sleep(Pause);
+            wake.Wait(Pause);
         }
         lock (Lock)
             End();
@@ -178,8 +178,24 @@ internal sealed unsafe partial class TreeWatch : IDisposable
             _moves[cookie] = name;
         if ((mask & MovedTo) != 0 && _moves.Remove(cookie, out var from))
             Lists.ForEach(list => list.Renamed(from, name));
+        if ((mask & IsFolder) != 0 && (mask & MovedFrom) != 0)
+            Unwatch(name);
         if ((mask & IsFolder) != 0 && (mask & (Create | MovedTo)) != 0)
             Watch(tree, name, isNew: true);
+    }
+
+    /// <summary>A folder that has left the directory would go on reporting under its former name.</summary>
+    private void Unwatch(string top)
+    {
+        var below = top + '/';
+        foreach (
+            var (watch, _) in _folders.Where(f => f.Value == top || f.Value.StartsWith(below, StringComparison.Ordinal))
+        )
+        {
+            _ = RemoveWatch(_inotify!, watch);
+            _folders.Remove(watch);
+            Interlocked.Decrement(ref _watches);
+        }
     }
 
     private void Add(string name, ChangeKind kind)
@@ -188,8 +204,7 @@ internal sealed unsafe partial class TreeWatch : IDisposable
             list.Add(name, kind, MonotonicClock.Now);
     }
 
-    /// <summary>Adds each watch before it reads the folder, so that no name is missed. A folder that was moved keeps
-    /// its watch, and gets its new name.</summary>
+    /// <summary>Adds each watch before it reads the folder, so that no name is missed.</summary>
     private void Watch(Tree tree, string top, bool isNew)
     {
         const uint wanted = Modify | Attribute | Close | MovedFrom | MovedTo | Create | Delete | OnlyNamedFolders;
@@ -202,7 +217,9 @@ internal sealed unsafe partial class TreeWatch : IDisposable
             if (watch < 0 && Marshal.GetLastPInvokeError() != Posix.Enospc)
                 Problem = $"inotify fails, so drcm scans instead: {Marshal.GetLastPInvokeErrorMessage()}";
             else if (watch < 0 || (_folders.TryAdd(watch, folder) && Interlocked.Increment(ref _watches) > _watchesMax))
-                Problem = $"{Limit} is too low, so drcm scans instead; raise it to twice the number of folders";
+                Problem =
+                    $"{Limit} is too low, so drcm scans instead; raise it to twice the number of folders, "
+                    + "then run drcm sync run";
             if (Problem.Length > 0)
             {
                 End();
@@ -221,6 +238,9 @@ internal sealed unsafe partial class TreeWatch : IDisposable
 
     [LibraryImport("libc", EntryPoint = "inotify_init1")]
     private static partial Descriptor Open(int flags);
+
+    [LibraryImport("libc", EntryPoint = "inotify_rm_watch")]
+    private static partial int RemoveWatch(Descriptor inotify, int watch);
 
     [LibraryImport("libc", EntryPoint = "inotify_add_watch", SetLastError = true)]
     private static partial int AddWatch(Descriptor inotify, byte[] path, uint mask);

@@ -13,13 +13,15 @@ internal static class DirectoryFindings
             .Concat(
                 from copy in status.DirectoryCopies
                 where copy.LacksChangesOf is not null
-                where !status.DirectoryCopies.Any(other => other.Name == copy.Name && other.IsHeld)
+                let isHeld = status.DirectoryCopies.Any(other => other.Name == copy.Name && other.IsHeld)
                 select new Finding(
-                    HealthLevel.Good,
+                    status.Nodes.Any(node => node.Name == copy.LacksChangesOf && node.IsUp)
+                        ? HealthLevel.Good
+                        : HealthLevel.Degraded,
                     "copy-taken-over",
                     [copy.Node, copy.Slot],
                     Lack(copy, status.At),
-                    $"{copy.LacksChangesOf} sets them aside at its next push"
+                    isHeld ? "" : $"the next push to {copy.LacksChangesOf} sets them aside there"
                 )
             );
 

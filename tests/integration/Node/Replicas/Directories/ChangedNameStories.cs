@@ -34,7 +34,8 @@ public sealed class ChangedNameStories
         await cluster.OnAsync(
             1,
             $"""
-            {Noting}; cd {Www}; rm gone; echo theirs >cache/x; mv new/mail cur/mail:2,S; mv 'w[1]*' "$(printf 'gr\374n')"
+            {Noting}; cd {Www}; rm gone; echo theirs >cache/x; mv new/mail cur/mail:2,S
+            mv 'w[1]*' "$(printf 'gr\374n')"
             mkdir next; echo 2 >next/c; mv site before; mv next site; ln -s site current; chmod 750 cur; echo 2 >'#end'
             """
         );
@@ -66,6 +67,37 @@ public sealed class ChangedNameStories
         await cluster.OnAsync(1, $"echo 22 >{Www}/a");
 
         await UntilAsync(cluster, $"cd {Www}; echo $(cat a b; stat -c %h b)", "22 22 2");
+    }
+
+    [Fact]
+    public async Task Delay_FolderLeavesAndIsEmptiedOutside_ItsSuccessorArrives()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror, delay=1",
+            $"mkdir -p {Www}/app; echo old >{Www}/app/index",
+            $"mkdir {Www}"
+        );
+        await cluster.UntilPushedAsync(1);
+
+        await cluster.OnAsync(1, $"cd {Www}; mv app /var/old; mkdir app; echo newer >app/index; rm -r /var/old");
+
+        await UntilAsync(cluster, $"cat {Www}/app/index", "newer");
+    }
+
+    [Fact]
+    public async Task Push_ReceiverIsFull_DeletesSoThatTheNextOneFits()
+    {
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror",
+            $"{Mount}; head -c 3M /dev/urandom >old",
+            $"{Mount}; mount -o remount,size=4M {Www}"
+        );
+        await cluster.UntilPushedAsync(1);
+
+        await cluster.OnAsync(1, $"cd {Www}; rm old; head -c 3M /dev/urandom >new");
+
+        await cluster.UntilPushedAsync(1);
+        Assert.Equal("new", await cluster.OnAsync(2, $"ls {Www}"));
     }
 
     /// <summary>The address stops first, and the application saves its state after that.</summary>
@@ -140,23 +172,23 @@ public sealed class ChangedNameStories
             $"mkdir {Www}"
         );
         await cluster.UntilPushedAsync(1);
-        await cluster.OnAsync(1, $"cd {Www}; mkdir -m 750 up/new; echo lost | tee up/new/a >index");
+        await cluster.OnAsync(1, $"cd {Www}; mkdir -m 750 up/new; echo lost | tee up/new/a '#a' >index");
         await cluster.OnAsync(2, $"rm {Www}/handled; chmod 711 {Www}/up");
         await cluster.MoveAsync(2);
         await cluster.UntilEventAsync("data.set_aside", $"{Www}.drcm-aside-");
         await cluster.UntilPushedAsync(2);
         var restore = $"drcm aside restore node1 {await cluster.OnAsync(1, $"echo {Www}.drcm-aside-*")}";
-        const string look = $"cd {Www}; echo $(ls; cat index up/new/a; stat -c %a . up up/new)";
+        const string look = $"cd {Www}; echo $(LC_ALL=C ls; cat index up/new/a; stat -c %a . up up/new)";
 
         Assert.Contains("only the owner", await cluster.OnAsync(1, $"! {restore} 2>&1"), StringComparison.Ordinal);
         Assert.Matches(
-            "^1 file restored to .*\nNot restored, .*\n  index\nOther files",
+            "^2 files restored to .*\nNot restored, .*\n  index\nOther files",
             await cluster.OnAsync(2, restore)
         );
-        Assert.Equal("index up 1 lost 755 711 750", await cluster.OnAsync(2, look));
+        Assert.Equal("#a index up 1 lost 755 711 750", await cluster.OnAsync(2, look));
 
         await cluster.OnAsync(2, $"{restore} --all --replace");
-        Assert.Equal("handled index up lost lost 755 711 750", await cluster.OnAsync(2, look));
+        Assert.Equal("#a handled index up lost lost 755 711 750", await cluster.OnAsync(2, look));
         Assert.Equal("index=1", await cluster.AsideAsync(2, Www));
     }
 

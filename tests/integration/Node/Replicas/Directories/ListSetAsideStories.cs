@@ -118,8 +118,8 @@ public sealed class ListSetAsideStories
         Assert.Equal("b=only", await cluster.AsideAsync(2, "/var/other"));
 
         // The last push is complete, but something writes to one of the directories after it.
-        await cluster.MoveAsync(2);
-        await cluster.OnAsync(1, "echo late >/var/other/c");
+        await cluster.OnAsync(1, "drcm resource stop front --wait; echo late >/var/other/c; drcm node standby node1");
+        await cluster.OnAsync(1, "drcm resource start front --wait; drcm node activate node1");
         await cluster.OnAsync(2, $"rm {Www}/old; {SyncCluster.Script}");
         Assert.Equal($"{Www} index", await cluster.OnAsync(1, $"echo {Www}* $(ls {Www})"));
         Assert.Equal("c=late", await cluster.AsideAsync(1, "/var/other"));
