@@ -75,11 +75,13 @@ append_to() { tee -a -- "$1" 2>/dev/null || :; }
 sync_error() {
     echo "ERROR - $*" >&2
     sync_failures=$((sync_failures + 1))
-    # For run_lists, which has 5 open.
-    { echo "${failure:-failed}" >&5; } 2>/dev/null || :
+    # For run_lists, which has 5 open. The other node takes over neither an empty directory, nor those of this host.
+    local failure=${failure:-failed}
+    [[ ${running_list:-} != */"${HOSTNAME%%.*}"_* || $running_list == "$(list_of "${push_list:-}")" ]] || failure=minor
+    { echo "$failure" >&5; } 2>/dev/null || :
 }
 
-say_empty() { failure=empty sync_error "$1 is empty: it is not pushed over a copy that may be full"; }
+say_empty() { failure=minor sync_error "$1 is empty: it is not pushed over a copy that may be full"; }
 
 # 1 with the reason: DIR is not fit to be pushed. A mount that is missing looks like an empty directory.
 check_source() {
@@ -243,10 +245,10 @@ replicate_list() {
         { echo "ERROR - another push of $name is under way on this node; the next run will do" >&2; exit 1; }
     case $push_to in *:*) push_to="[$push_to]" ;; esac
     logged_in "$LOGfile" run_lists "${sync_lists[@]}"
-    # Only a complete push makes the other node's copy a copy. An empty directory has nothing that it could lack.
+    # Only a complete push makes the other node's copy a copy.
     case $? in
         0) end_list; exit ;;
-        "$ONLY_EMPTY") end_list && [ "${DRCM_ACTION:-}" = push ]; exit ;;
+        "$ONLY_MINOR") end_list && [ "${DRCM_ACTION:-}" = push ]; exit ;;
         *) end_list --failed; exit 1 ;;
     esac
 }

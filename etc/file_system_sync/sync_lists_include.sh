@@ -92,14 +92,14 @@ check_lists() {
     esac
 }
 
-ONLY_EMPTY=2
+ONLY_MINOR=2
 
-# Runs the lists. 1: a directory was not copied. ONLY_EMPTY: all such directories are empty.
+# Runs the lists. 1: a directory was not copied. ONLY_MINOR: all such directories are empty, or only of this host.
 run_lists() {
     local notes
     { notes=$(notes_of_lists "$@"); } 4>&1
     [ "$notes" != end ] || return 0
-    [ "$(grep -vx empty <<<"$notes")" != end ] || return "$ONLY_EMPTY"
+    [ "$(grep -vx minor <<<"$notes")" != end ] || return "$ONLY_MINOR"
     return 1
 }
 

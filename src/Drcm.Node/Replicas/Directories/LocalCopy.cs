@@ -76,7 +76,7 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
         {
             if (Record.Token == token)
                 Note(Record.Stopping(now));
-            Hold(_line is { IsIdle: false } ? _line with { IsIdle = true, Began = now } : _line);
+            Hold(_line is { IsIdle: false } ? _line with { IsIdle = true } : _line);
         }
     }
 

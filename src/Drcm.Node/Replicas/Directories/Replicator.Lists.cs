@@ -38,7 +38,7 @@ internal sealed partial class Replicator
                 : known is null;
             if (
                 !isMissed
-                || !schedule.IsDue(PollInterval, ListTimeout, owner.Token, epoch)
+                || !schedule.IsDue(ListTimeout, ListTimeout, owner.Token, epoch)
                 || !schedule.Script.IsCompleted
             )
                 return;

@@ -113,11 +113,14 @@ internal sealed partial class Replicator
         ];
     }
 
-    /// <summary>A node that is behind does not hold up a move to another one.</summary>
-    private ImmutableArray<NodeId> TargetsOf(ClusterState state, ReplicatedFiles files)
+    /// <summary>A node that is behind, or does not answer, does not hold up a move to another one.</summary>
+    private ImmutableArray<NodeId> TargetsOf(ClusterState state, Handover handover)
     {
+        var files = handover.Files;
         var (all, known) = (PushRule.Targets(state, files, _self), state.Directories.GetValueOrDefault(files.Name));
-        var current = all.RemoveAll(to => to != files.Slot.MoveTarget && known?.On(to).IsBehind == true);
+        var current = all.RemoveAll(to =>
+            to != files.Slot.MoveTarget && (known?.On(to).IsBehind == true || handover.Failed.ContainsKey(to))
+        );
         return current.IsEmpty ? all : current;
     }
 
@@ -131,7 +134,7 @@ internal sealed partial class Replicator
             || (
                 files.Slot.Id.Home != _self && state.Nodes[_self] is { Standby: StandbyKind.None, Unfit.IsEmpty: true }
             );
-        var targets = isPlanned ? TargetsOf(state, files) : [];
+        var targets = isPlanned ? TargetsOf(state, handover) : [];
         EndPushes(push => push.Name == name && !targets.Contains(push.To));
         await Task.WhenAll(
             targets.Select(async to =>
@@ -141,7 +144,9 @@ internal sealed partial class Replicator
                 foreach (var order in orders.Where(o => o.Token == handover.Token && o.Job.TakesNames && IsListed(o)))
                 {
                     var early = order with { Kind = PushKind.Early, Limit = handover.Left(to), IsOverwriting = false };
-                    _ = await PushAsync(state, files, early, cancellationToken);
+                    var result = await PushAsync(state, files, early, cancellationToken);
+                    if (result is { Outcome: not PushOutcome.Complete, Source: PushSource.Usable })
+                        handover.Failed[to] = true;
                     handover.Spent[to] = MonotonicClock.Now - began;
                 }
             })
@@ -158,7 +163,7 @@ internal sealed partial class Replicator
         using var timeout = new CancellationTokenSource(files.Handover + ReportTimeout, _time);
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         await Task.WhenAll(
-            TargetsOf(state, files)
+            TargetsOf(state, handover)
                 .Select(to =>
                     files.Row is null
                         ? RunScriptAsync(state, files, to, handover.Left(to), limited.Token)
@@ -194,6 +199,9 @@ internal sealed partial class Replicator
 
         /// <summary>The time that the early push to each node has taken of <c>handover</c>.</summary>
         public ConcurrentDictionary<NodeId, TimeSpan> Spent { get; } = new();
+
+        /// <summary>The nodes to which the early push has failed.</summary>
+        public ConcurrentDictionary<NodeId, bool> Failed { get; } = new();
 
         public TimeSpan Left(NodeId to) => new(Math.Max(0, (files.Handover - Spent.GetValueOrDefault(to)).Ticks));
 

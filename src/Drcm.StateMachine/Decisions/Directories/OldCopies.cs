@@ -46,7 +46,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             // That cancels the move. The last owner then comes first, if it can run the resource.
             if (copy.HasMissedLastPush && isWanted)
                 return Obstacle($"the last push of {row.Name} to {node} has failed", $"{node} has a complete copy");
-            if (copy.IsOld && NewerThan(copy, known) is { } newer)
+            if (copy.IsOld && NewerThan(copy, known, unit) is { } newer)
             {
                 var lag =
                     copy.Claim == CopyClaim.Held
@@ -92,6 +92,13 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             return new(Cause: null, Awaited: $"you run {command}: {why}")
             {
                 Explanation = $"{why}; {command} tries again",
+            };
+        }
+        if (Awaited(running) is { } first)
+        {
+            return new(Cause: null, Awaited: $"{first} runs on {home}")
+            {
+                Explanation = $"it goes home after {first}, which stays if its last push fails",
             };
         }
         var lists = beside
@@ -140,6 +147,21 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             ? row.Wait - view.UpFor.GetValueOrDefault(node)
             : TimeSpan.Zero;
 
+    /// <summary>The slot of a row or list that has to be at home first. Clients need a service that is not exclusive
+    /// wherever their address is. Any other slot of a list would leave without a last push while that one starts.
+    /// </summary>
+    private SlotId? Awaited(Running running) =>
+        (
+            from pair in All
+            let slot = pair.Row.Slot
+            where slot.Id.Home == running.Home && pair.Known.Writer == running.Owner && slot.Stop is null
+            where
+                pair.Row.Members.Contains(running.Slots[0].Id)
+                    ? slot.Phase == SlotPhase.Assigned && !running.Slots.Any(own => own.Id == slot.Id)
+                    : running.Slots.All(own => !own.Resource.IsExclusive) && !slot.IsPlacedOn(running.Home)
+            select (SlotId?)slot.Id
+        ).FirstOrDefault();
+
     /// <summary>Whether the last owner still served after the node's boot, so that this is an ordinary failover. One of
     /// two nodes forgets the other's reports when it continues alone.</summary>
     private bool HasOutlived(DirectoryState known, NodeId node) =>
@@ -185,11 +207,12 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         return known.IsCompleteOn(known.Writer) ? $"{lack}, and {known.Writer} has the newest files" : lack;
     }
 
-    /// <summary>A node that is up with a newer copy. One that an operator takes out of service does not count.
-    /// </summary>
-    private NodeId? NewerThan(DirectoryCopy copy, DirectoryState known) =>
+    /// <summary>A node that is up with a newer copy. One that an operator takes out of service does not count,
+    /// nor one with an old copy of another row, or each could keep the other from starting.</summary>
+    private NodeId? NewerThan(DirectoryCopy copy, DirectoryState known, Unit unit) =>
         known
             .Copies.Where(other => other.Value.IsNewerThan(copy) && !other.Value.IsBehind)
+            .Where(other => !Of(unit, other.Key).Any(pair => pair.Known.On(other.Key).IsOld))
             .Where(other =>
                 state.Nodes.GetValueOrDefault(other.Key)
                     is { Status: NodeStatus.Up, Standby: StandbyKind.None or StandbyKind.Trouble }

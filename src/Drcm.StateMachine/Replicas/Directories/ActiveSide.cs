@@ -28,7 +28,7 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
     }
 
     /// <summary>Of two nodes, the one that runs all exclusive slots that are at home on the primary and backed up by
-    /// the other node. While each node runs some of them, there is no direction.</summary>
+    /// the other node. While each node runs some of them, only a last push has a direction.</summary>
     public static ActiveSide OfPair(ClusterState state, NodeId primary, NodeId backup)
     {
         ArgumentNullException.ThrowIfNull(state);
@@ -41,6 +41,13 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
                     + $"two serves; add one to node_backup_* of {backup}"
             );
         var first = slots[0];
+        // The others may have been moved one by one. The log counts the first one's owner as the writer.
+        if (
+            state.Level >= FeatureLevel.Sixth
+            && first.Phase == SlotPhase.Revoked
+            && (first.Owner == primary || first.Owner == backup)
+        )
+            return new ActiveSide(first.Owner, slots.Max(s => s.Token), "");
         if (slots.Find(s => s.Phase is not (SlotPhase.Started or SlotPhase.Revoked)) is { } other)
             return Nobody($"nobody runs {other.Id} now ({Phase(other)})");
         if (slots.Find(s => s.Owner != first.Owner) is { } elsewhere)

@@ -27,6 +27,9 @@ public sealed record KeepRule(long QuietSince, bool HadAll, long Base)
     /// <summary>Ends the name of a subfolder with <see cref="FileFate.Lost"/> files.</summary>
     public const string LostMark = "-lost";
 
+    /// <summary>The receiver was the owner, so no file of it is merely old.</summary>
+    public bool HasWritten { get; init; }
+
     /// <summary>The folder beside a directory that takes what the pushes under one token replace.</summary>
     public static string FolderOf(string directory, LogIndex token) =>
         string.Create(CultureInfo.InvariantCulture, $"{directory}{Mark}{token.Value}");
@@ -48,7 +51,10 @@ public sealed record KeepRule(long QuietSince, bool HadAll, long Base)
             && owners.Contains(record.Token)
             && facts.Now >= record.QuietSince;
         var hadAll = record.IsFinal && owners.Tokens is [.., var former, _] && former == record.Token;
-        return new(isOfLine ? record.QuietSince : 0, hadAll, record.Place == facts.Place ? @base : 0);
+        return new(isOfLine ? record.QuietSince : 0, hadAll, record.Place == facts.Place ? @base : 0)
+        {
+            HasWritten = own.Newest > record.Token || record.QuietSince == 0,
+        };
     }
 
     /// <param name="changed">The ctime of the receiver's file, in ticks.</param>
@@ -56,6 +62,6 @@ public sealed record KeepRule(long QuietSince, bool HadAll, long Base)
     /// folder.</param>
     public FileFate Of(long changed, bool isChangedByOwner) =>
         changed <= QuietSince ? (isChangedByOwner || !HadAll ? FileFate.Replaced : FileFate.Lost)
-        : changed <= Base ? FileFate.Kept
+        : changed <= Base && (isChangedByOwner || !HasWritten) ? FileFate.Kept
         : FileFate.Lost;
 }

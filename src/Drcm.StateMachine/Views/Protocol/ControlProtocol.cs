@@ -202,7 +202,14 @@ public static partial class ControlProtocol
         request.Command switch
         {
             // A push takes as long as its files need, and a database first writes what it has in memory.
-            SyncRun or PostgresRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
+            SyncRun
+            or SyncPush
+            or AsideRestore
+            or PostgresRestart
+            or DatabaseJob
+            or AuditVerify
+            or AuditRebuild
+            or AuditReport => null,
             // Even the plan of a job may ask a slow repository. The daemon limits each such question.
             _ when request is DatabaseJobRequest => null,
             Events when request is EventsRequest { Follow: true } => null,

@@ -52,7 +52,10 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
     /// <summary>Scans that stand in for the watcher take at most one part in so many of the time.</summary>
     private const int ScanShare = 20;
 
-    private static readonly TimeSpan ScanInterval = TimeSpan.FromDays(1);
+    /// <summary>The same for scans of a trusted list. They find what was changed on the receiver.</summary>
+    private const int TrustedScanShare = 1000;
+
+    private static readonly TimeSpan ScanIntervalMax = TimeSpan.FromDays(1);
 
     private long? _gapsAtScan;
     private long _doubts;
@@ -141,9 +144,11 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
         Scanned is not var (_, at, took)
         || now - at
             >= (
-                HasGap
-                    ? TimeSpan.FromTicks(Math.Min(row.Every.Ticks, Math.Max(row.Delay.Ticks, took.Ticks * ScanShare)))
-                : IsTrusted ? ScanInterval
+                HasGap ? Between(row.Delay, took * ScanShare, row.Every)
+                : IsTrusted ? Between(row.Every, took * TrustedScanShare, ScanIntervalMax)
                 : row.Every
             );
+
+    private static TimeSpan Between(TimeSpan least, TimeSpan time, TimeSpan most) =>
+        new(Math.Min(most.Ticks, Math.Max(least.Ticks, time.Ticks)));
 }

@@ -101,6 +101,25 @@ public sealed class ListSetAsideStories
     }
 
     [Fact]
+    public async Task Move_AfterARestartOfTheDaemonAndWithAFailingListOfTheHost_HasALastPush()
+    {
+        const string site = $"mkdir {Www}; cd /etc/drcm/my_cluster_conf; echo RsyncMirror {Www} >testfs_sync_list.sh";
+        await using var cluster = await SyncCluster.StartAsync(
+            "",
+            $"{site}; echo 1 >{Www}/a; echo RsyncMirror /var/missing >$(hostname -s)_testfs_sync_list.sh",
+            site
+        );
+        await cluster.OnAsync(1, $"! {SyncCluster.Script}");
+        await cluster.Hosts.Daemons[0].KillAsync(TestContext.Current.CancellationToken);
+        await cluster.Hosts.Daemons[0].StartAsync(TestContext.Current.CancellationToken);
+        await cluster.UntilOwnerAsync(1);
+
+        await cluster.MoveAsync(2);
+
+        await cluster.UntilEventAsync("sync.finished", "list testfs from node1: last push before the handover");
+    }
+
+    [Fact]
     public async Task Script_EachDirectoryOfAList_IsKeptUnlessItIsAnOlderState()
     {
         const string site = $"""
@@ -126,10 +145,11 @@ public sealed class ListSetAsideStories
 
         // A script of an earlier release cannot keep anything, so it may not push over unsent changes.
         await cluster.OnAsync(2, $"echo unsent >{Www}/index; echo exit >{SyncCluster.Script}");
+        await cluster.OnAsync(1, $"cp {SyncCluster.Script} /var/script; echo exit >{SyncCluster.Script}");
         await cluster.MoveAsync(1);
         said = await cluster.OnAsync(1, "drcm sync begin testfs node1 node2 --shared");
         Assert.Contains("the scripts of node1 cannot set them aside", said, StringComparison.Ordinal);
-        await cluster.OnAsync(1, SyncCluster.Script);
+        await cluster.OnAsync(1, $"cp /var/script {SyncCluster.Script}; {SyncCluster.Script}");
         Assert.Equal("index=unsent", await cluster.AsideAsync(2, Www));
     }
 }

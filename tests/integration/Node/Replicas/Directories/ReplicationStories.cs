@@ -141,7 +141,9 @@ public sealed class ReplicationStories
                 )
             )
             .Index;
-        var listed = events.Last(e => e.Reason.Contains("a complete copy of list testfs", StringComparison.Ordinal));
+        var listed = events.First(e =>
+            e.Reason.Contains("node1 has a complete copy of list testfs", StringComparison.Ordinal)
+        );
         Assert.True(Math.Max(complete, listed.Index) < events.Last(e => e.Event == "slot.revoked").Index);
         Assert.Contains(events, e =>
             e.Reason.Contains(
