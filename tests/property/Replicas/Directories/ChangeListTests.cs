@@ -26,6 +26,28 @@ public sealed class ChangeListTests
     }
 
     [Fact]
+    public void Take_LargeFileThatStaysOpen_IsUnsentUntilItsTimeAndThenWaitsAgain()
+    {
+        var (list, second) = (new ChangeList(), TimeSpan.FromSeconds(1));
+        list.Add("log", ChangeKind.Written, second);
+        list.Sent(Cut(due: 0), second);
+        Assert.Equal(second, Cut(due: 0).UnsentSince);
+
+        var due = Cut(due: 1);
+        list.Add("log", ChangeKind.Written, 9 * second);
+        list.Sent(due, 9 * second);
+
+        Assert.Equal((1, 0), (due.Files.Count, Cut(due: 2).Files.Count));
+
+        ChangeCut Cut(int due)
+        {
+            var cut = list.Take(due * second);
+            cut.Sort(_ => new(FileKind.File, Bytes: 1 << 30), deletes: true);
+            return cut;
+        }
+    }
+
+    [Fact]
     public void Push_DeletesOldNamesAtOnce_LosesMessages() =>
         Assert.Contains(Enumerable.Range(1, 20), seed =>
             Run(new((ulong)seed, TimeSpan.Zero) { HoldsRenamed = false }).Violation.Length > 0
