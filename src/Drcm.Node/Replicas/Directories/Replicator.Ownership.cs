@@ -12,8 +12,8 @@ using Drcm.StateMachine.State;
 namespace Drcm.Node.Replicas.Directories;
 
 /// <content>The start and the orderly stop of resources that may write to replicated directories. Before the start,
-/// incoming pushes end. A planned move pushes while the resources still run, and once more when all have stopped.
-/// </content>
+/// incoming pushes end. A planned move pushes while all resources of that home still run, and once more when those
+/// that may write have stopped.</content>
 internal sealed partial class Replicator
 {
     /// <summary>How long a move waits beyond <c>handover</c>, so that the log can record a push that timed out.
@@ -24,8 +24,8 @@ internal sealed partial class Replicator
 
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        var (state, all) = await WrittenByAsync(request);
-        foreach (var files in all)
+        var (state, all) = await BesideAsync(request);
+        foreach (var files in all.Where(files => IsWriter(request, files)))
         {
             var name = CopyName.Of(files);
             try
@@ -58,7 +58,11 @@ internal sealed partial class Replicator
             (await HandoversAsync(request)).Select(async handover =>
             {
                 await handover.EarlyAsync(() => PushEarlyAsync(handover, cancellationToken));
-                if (request.Resource is FilesystemDefinition filesystem && MayBeOn(filesystem, handover.Files.Row))
+                if (
+                    IsWriter(request, handover.Files)
+                    && request.Resource is FilesystemDefinition disk
+                    && MayBeOn(disk, handover.Files.Row)
+                )
                     await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
             })
         );
@@ -69,13 +73,15 @@ internal sealed partial class Replicator
     )
     {
         var awaited = await Task.WhenAll(
-            (await HandoversAsync(request)).Select(async handover =>
-            {
-                var others = handover.Stopped(request.Resource.Id, request.Leaving);
-                if (others.Length == 0)
-                    await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
-                return others;
-            })
+            (await HandoversAsync(request))
+                .Where(handover => IsWriter(request, handover.Files))
+                .Select(async handover =>
+                {
+                    var others = handover.Stopped(request.Resource.Id, request.Leaving);
+                    if (others.Length == 0)
+                        await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
+                    return others;
+                })
         );
         return awaited.Length == 0 ? null : [.. awaited.SelectMany(others => others)];
     }
@@ -89,27 +95,33 @@ internal sealed partial class Replicator
             || point.StartsWith(directory, StringComparison.Ordinal);
     }
 
-    private async Task<(ClusterState State, List<ReplicatedFiles> All)> WrittenByAsync(ActionRequest request)
+    private static bool IsWriter(ActionRequest request, ReplicatedFiles files) =>
+        files.Members.Any(member => member.Resource == request.Resource.Id);
+
+    /// <summary>The rows and lists whose slot has the same home as the resource.</summary>
+    private async Task<(ClusterState State, List<ReplicatedFiles> All)> BesideAsync(ActionRequest request)
     {
-        if (!_members.Contains(request.Resource.Id) && !HasLists)
+        if (!_hasRows && !HasLists)
             return (ClusterState.Empty, []);
         var state = await Links.ReadState();
-        return (state, [.. FilesOf(state).Where(files => files.Members.Any(m => m.Resource == request.Resource.Id))]);
+        return (state, [.. FilesOf(state).Where(files => files.Slot.Id.Home == request.Slot.Home)]);
     }
 
     /// <summary>The rows and lists that this node gives up in order with the resource. A stop with a limit is a
     /// release: there is no time for a push, and the right to push ends soon.</summary>
     private async Task<List<Handover>> HandoversAsync(ActionRequest request)
     {
-        var (state, all) = request.Limit is null ? await WrittenByAsync(request) : (ClusterState.Empty, []);
+        var (state, all) = request.Limit is null ? await BesideAsync(request) : (ClusterState.Empty, []);
         return
         [
             .. from files in all
             where files.Handover > TimeSpan.Zero && WhyNotPush(state, files) is null
             where state.Slots.GetValueOrDefault(request.Slot)?.Phase == SlotPhase.Revoked
-            where files.Row is null || files.Slot.Phase == SlotPhase.Revoked
+            where files.Slot.Phase == SlotPhase.Revoked || (files.Row is null && IsWriter(request, files))
             let begun = new Handover(state, files, files.OwnerIn(state).Token)
-            select _handovers.AddOrUpdate(files.Name, begun, (_, known) => known.Token == begun.Token ? known : begun),
+            select _handovers.AddOrUpdate(files.Name, begun, (_, known) =>
+                (known.Token, known.Files.Slot.Phase) == (begun.Token, files.Slot.Phase) ? known : begun
+            ),
         ];
     }
 

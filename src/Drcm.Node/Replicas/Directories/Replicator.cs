@@ -60,7 +60,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private (string Row, string Copy)[]? _copied;
     private ImmutableArray<CopyReport> _published = [];
     private Task _flush = Task.CompletedTask;
-    private volatile ImmutableSortedSet<ResourceId> _members = ImmutableSortedSet<ResourceId>.Empty;
+    private volatile bool _hasRows;
 
     public Replicator(NodeId self, CopyHistory copies, PushGates gates, TimeProvider time, ILogger<Replicator> logger)
     {
@@ -95,13 +95,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         foreach (var (row, _) in (_copied ?? now).Except(now).Concat(now.Except(_copied ?? now)))
             _editedRows[row] = true;
         _copied = now;
-        _members =
-        [
-            .. from slot in Topology.Of(definition).Slots.Values
-            where definition.Replications.Any(row => row.Follows == slot.Id.Resource)
-            from member in slot.Unit.Members
-            select member.Id.Resource,
-        ];
+        _hasRows = !definition.Replications.IsEmpty;
     }
 
     /// <summary>Starts scheduled pushes until the daemon ends, which also ends running pushes.</summary>
@@ -126,7 +120,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             Links.Pusher.Retain((_, _) => false);
         }
 
-        bool IsIdle() => _members.IsEmpty && !HasLists && _started.Count == 0;
+        bool IsIdle() => !_hasRows && !HasLists && _started.Count == 0;
     }
 
     public void Dispose()

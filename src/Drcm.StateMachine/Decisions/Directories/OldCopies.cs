@@ -117,6 +117,17 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         };
     }
 
+    /// <summary>A failed last push cancels the standby, and a service that has gone home would not come back.</summary>
+    public override SlotId? LeavesFirst(Running running) =>
+        state.Nodes[running.Owner].Standby == StandbyKind.Operator
+        && running.Owner != running.Home
+        && running.Slots.All(own => !own.Resource.IsExclusive)
+            ? All.Where(pair => !pair.Row.Members.Contains(running.Slots[0].Id))
+                .Select(pair => pair.Row.Slot)
+                .FirstOrDefault(slot => slot.Id.Home == running.Home && slot.Owner == running.Owner)
+                ?.Id
+            : null;
+
     public override IEnumerable<MoveRisks> RisksOfMove(Unit unit, NodeId? target) =>
         from pair in target is { } node ? Of(unit, node) : []
         where !pair.Known.IsCompleteOn(target!.Value)

@@ -35,6 +35,9 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
 
     public override FailbackVerdict? HoldsFailback(Running running) => First(kind => kind.HoldsFailback(running));
 
+    public override SlotId? LeavesFirst(Running running) =>
+        kinds.Select(kind => kind.LeavesFirst(running)).FirstOrDefault(first => first is not null);
+
     public override string? AdviceOnLoss(SlotTopology topology) => First(kind => kind.AdviceOnLoss(topology));
 
     public override IEnumerable<MoveRisks> RisksOfMove(Unit unit, NodeId? target) =>

@@ -32,6 +32,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         }
         if (WhyLeave(unit, owner) is { } cause)
         {
+            if (Board.Replicas.LeavesFirst(running) is { } first)
+                return new Placed(owner, $" until {first} has left, which stays if its last push fails");
             return Refuge(running) is { } other
                 ? new Placed(other, Cause: cause with { Target = other })
                 : new Placed(

@@ -56,6 +56,9 @@ internal class ReplicaRules
     /// <summary>Why running slots do not go home yet; null: the data do not hold them back.</summary>
     public virtual FailbackVerdict? HoldsFailback(Running running) => null;
 
+    /// <summary>The slot that has to leave a node on standby before these do; null: there is none.</summary>
+    public virtual SlotId? LeavesFirst(Running running) => null;
+
     /// <summary>The command by which the slot runs again after a loss, as a clause; null: none is needed.</summary>
     public virtual string? AdviceOnLoss(SlotTopology topology) => null;
 

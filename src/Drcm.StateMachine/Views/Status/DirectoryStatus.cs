@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Directories;
+using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status.Findings;
 
@@ -41,6 +42,16 @@ internal sealed class DirectoryStatus : ReplicaStatus
 
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DirectoryFindings.Of(status);
 
+    /// <summary>A list has no direction while its resources are stopped in part, or on both nodes.</summary>
+    private static string? WhyNotPushed(ClusterState state, ReplicatedFiles files) =>
+        files is { Row: null, Slot.Phase: SlotPhase.Started }
+        && files.Members.All(id =>
+            state.Slots.GetValueOrDefault(id) is { Phase: SlotPhase.Started } or { Stop: not null }
+        )
+        && files.OwnerIn(state) is { Node: null } side
+            ? side.WhyNobody
+            : null;
+
     private static IEnumerable<DirectoryCopyLine> Lines(ClusterState state, OldCopies copies) =>
         from pair in copies.All
         let known = pair.Known
@@ -69,6 +80,7 @@ internal sealed class DirectoryStatus : ReplicaStatus
             report?.Through,
             isWriter && report?.IsInterrupted == true,
             isWriter ? known.Unsent?.Value : null,
-            copy.FailedHandovers > 0
+            copy.FailedHandovers > 0,
+            isWriter ? WhyNotPushed(state, pair.Row) : null
         );
 }

@@ -118,6 +118,7 @@ public sealed record SyncLine(
 /// <param name="WasInterrupted">For the writer: that takeover has interrupted a push.</param>
 /// <param name="LacksChangesOf">For the writer: the former owner, until it has set its last changes aside.</param>
 /// <param name="HasMissedHandover">The newest last push to it has failed.</param>
+/// <param name="WhyNotPushed">For the writer of a list: why no node may push it, although its slot runs.</param>
 public sealed record DirectoryCopyLine(
     string Name,
     string Slot,
@@ -131,7 +132,8 @@ public sealed record DirectoryCopyLine(
     DateTimeOffset? Through = null,
     bool WasInterrupted = false,
     string? LacksChangesOf = null,
-    bool HasMissedHandover = false
+    bool HasMissedHandover = false,
+    string? WhyNotPushed = null
 );
 
 /// <summary>The answer to a script that asks whether it may push.</summary>

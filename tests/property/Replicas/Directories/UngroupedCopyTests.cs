@@ -4,6 +4,7 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Decisions.Directories;
 using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 using Xunit;
@@ -47,6 +48,25 @@ public sealed class UngroupedCopyTests
         state = state with { Slots = state.Slots.SetItem(Address, state.Slots[Address] with { Owner = A }) };
 
         Assert.False(IsHeld(state, Service));
+    }
+
+    [Theory]
+    [InlineData("b", true)]
+    [InlineData("a", false)]
+    public void LeavesFirst_BackupStandsBy_ServiceStaysAsLongAsTheAddress(string owner, bool stays)
+    {
+        var state = WithList(State(SlotPhase.Revoked), Current);
+        state = state with
+        {
+            Nodes = state.Nodes.SetItem(B, state.Nodes[B] with { Standby = StandbyKind.Operator }),
+            Slots = state.Slots.SetItem(Address, state.Slots[Address] with { Owner = new(owner) }),
+        };
+
+        var first = ReplicaRules
+            .Of(state, LeaderView.Blind)
+            .LeavesFirst(Running.With(state, TopologyOf(state, Service), state.Slots[Service]));
+
+        Assert.Equal(stays ? Address : null, first);
     }
 
     [Theory]

@@ -12,6 +12,16 @@ internal static class DirectoryFindings
         OfOthers(status)
             .Concat(
                 from copy in status.DirectoryCopies
+                where copy.WhyNotPushed is not null
+                select new Finding(
+                    HealthLevel.Degraded,
+                    "copy-behind",
+                    [copy.Node, copy.Slot],
+                    $"{copy.Name} is not pushed, because {copy.WhyNotPushed}"
+                )
+            )
+            .Concat(
+                from copy in status.DirectoryCopies
                 where copy.LacksChangesOf is not null
                 let isHeld = status.DirectoryCopies.Any(other => other.Name == copy.Name && other.IsHeld)
                 select new Finding(

@@ -110,6 +110,27 @@ public sealed class ListPushTests : IDisposable
     }
 
     [Fact]
+    public async Task AfterStop_CrontabWasStoppedEarlier_AddressStillHasALastPush()
+    {
+        Directory.CreateDirectory(_directory["file_system_sync"]);
+        _directory.Write(
+            "file_system_sync/sync_testfs.sh",
+            $"#!/bin/sh\necho >>{_directory["pushed"]}\n",
+            isProgram: true
+        );
+        await AskAsync(ControlProtocol.SyncBegin, Request);
+        var jobs = State(SlotPhase.Revoked).Slots[new(Jobs, A)];
+        _state = _state with { Level = FeatureLevel.Sixth, Slots = _state.Slots.SetItem(jobs.Id, jobs) };
+        _ = await _replicator.AfterStopAsync(Stop(Jobs, 6) with { Leaving = [Jobs] }, Test);
+
+        var free = jobs with { Phase = SlotPhase.Free, Owner = null };
+        _state = _state with { Slots = State(SlotPhase.Revoked).Slots.SetItem(jobs.Id, free) };
+        _ = await _replicator.AfterStopAsync(Stop(Web, 7) with { Leaving = [Web] }, Test);
+
+        Assert.Equal("\n\n", await File.ReadAllTextAsync(_directory["pushed"], Test));
+    }
+
+    [Fact]
     public async Task AfterStop_RowRunsOutOfTime_IsReportedAsAFailure()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/rsync") && File.Exists("/usr/bin/ssh"), "needs rsync and ssh");

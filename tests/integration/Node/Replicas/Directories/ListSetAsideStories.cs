@@ -144,9 +144,10 @@ public sealed class ListSetAsideStories
         Assert.Equal("c=late", await cluster.AsideAsync(1, "/var/other"));
 
         // A script of an earlier release cannot keep anything, so it may not push over unsent changes.
-        await cluster.OnAsync(2, $"echo unsent >{Www}/index; echo exit >{SyncCluster.Script}");
+        await cluster.OnAsync(2, $"echo exit >{SyncCluster.Script}");
         await cluster.OnAsync(1, $"cp {SyncCluster.Script} /var/script; echo exit >{SyncCluster.Script}");
         await cluster.MoveAsync(1);
+        await cluster.OnAsync(2, $"echo unsent >{Www}/index");
         said = await cluster.OnAsync(1, "drcm sync begin testfs node1 node2 --shared");
         Assert.Contains("the scripts of node1 cannot set them aside", said, StringComparison.Ordinal);
         await cluster.OnAsync(1, $"cp /var/script {SyncCluster.Script}; {SyncCluster.Script}");
