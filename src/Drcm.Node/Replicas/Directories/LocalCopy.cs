@@ -25,6 +25,9 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
     );
     private TimeSpan _flushAt;
 
+    /// <summary>When the resource has started here without a line, in ticks; null: not since the last push.</summary>
+    private long? _startedAt;
+
     public string Directory => directory;
 
     public CopyRecord Record { get; private set; } = stored;
@@ -49,6 +52,8 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
         lock (_lock)
         {
             var line = CopyLine.Of(_line, Record, token, facts, revision, NewName()).Seeing(isEmptied, NewName());
+            line = _line is null ? line with { Began = _startedAt ?? line.Began } : line;
+            _startedAt = null;
             Hold(line);
             // An empty directory in a new place may be a missing mount, which must not become the known place.
             if (!facts.IsEmpty || Record.Place == facts.Place)
@@ -62,6 +67,17 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
         ChangeLine(line =>
             line.Seeing(BestEffort.Read(() => DirectoryInspector.HasNoFiles(directory), true), NewName())
         );
+
+    /// <summary>Notes that a resource starts which may write to the directory.</summary>
+    public void Starting(long now)
+    {
+        Look();
+        lock (_lock)
+        {
+            _startedAt = _line is null ? _startedAt ?? now : null;
+            Hold(_line?.Starting(now));
+        }
+    }
 
     public void ChangeLine(Func<CopyLine, CopyLine?> change)
     {
@@ -85,7 +101,7 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
     {
         lock (_lock)
         {
-            Incoming = (line, isLast);
+            (Incoming, _startedAt) = ((line, isLast), null);
             Hold(null);
         }
     }

@@ -33,10 +33,7 @@ internal sealed partial class Replicator
                 if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken))
                     return $"a push of {files.Name} to this node does not end";
                 foreach (var copy in _history.Records.All(name))
-                {
-                    copy.Look();
-                    copy.ChangeLine(line => line.Starting(TimeProvider.System.GetUtcNow().UtcTicks));
-                }
+                    copy.Starting(TimeProvider.System.GetUtcNow().UtcTicks);
                 // A list gets its token when all its resources run.
                 if (files.Row is not null && state.Slots[files.Slot.Id].IsPlacedOn(_self))
                     _history.Writing(name, files.Slot.Token);

@@ -204,4 +204,7 @@ internal sealed partial class Replicator
 
     [LoggerMessage(2800, LogLevel.Information, "push of {Name} to {To}: {Outcome}: {Detail}")]
     private partial void LogPushed(string name, string to, string outcome, string detail);
+
+    [LoggerMessage(2801, LogLevel.Error, "this node cannot record that it owns {Name}, so it is not pushed: {Why}")]
+    private partial void LogNotNoted(string name, string why);
 }

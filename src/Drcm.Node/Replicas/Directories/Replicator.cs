@@ -225,7 +225,4 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     private bool TryRecordOwnership(CopyName name, LogIndex token) =>
         BestEffort.Do(() => _history.Writing(name, token), why => LogNotNoted(name.Name, why));
-
-    [LoggerMessage(2801, LogLevel.Error, "this node cannot record that it owns {Name}, so it is not pushed: {Why}")]
-    private partial void LogNotNoted(string name, string why);
 }

@@ -41,6 +41,8 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 2, "sync run nothing"),
         (1, 0, "sync begin nothing n1 n2"),
         (1, 1, "sync end nothing n1 n2 --token 1"),
+        (6, 1, "sync push nothing n1 n2 --token 1 --to n2 --ssh ssh --rsync rsync"),
+        (6, 1, "aside restore n1 /nothing"),
         (3, 0, "config apply --dry-run "),
         (1, 0, "config apply "),
         (3, 1, "drbd accept-loss nothing n1"),

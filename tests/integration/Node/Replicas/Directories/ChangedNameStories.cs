@@ -173,8 +173,9 @@ public sealed class ChangedNameStories
         );
         await cluster.UntilPushedAsync(1);
         await cluster.OnAsync(1, $"cd {Www}; mkdir -m 750 up/new; echo lost | tee up/new/a '#a' >index");
-        await cluster.OnAsync(2, $"rm {Www}/handled; chmod 711 {Www}/up");
+        await cluster.OnAsync(2, $"chmod 711 {Www}/up; mv {SyncHost.Key} /var/key");
         await cluster.MoveAsync(2);
+        await cluster.OnAsync(2, $"rm {Www}/handled; mv /var/key {SyncHost.Key}");
         await cluster.UntilEventAsync("data.set_aside", $"{Www}.drcm-aside-");
         await cluster.UntilPushedAsync(2);
         var restore = $"drcm aside restore node1 {await cluster.OnAsync(1, $"echo {Www}.drcm-aside-*")}";

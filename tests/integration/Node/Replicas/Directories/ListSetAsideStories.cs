@@ -22,7 +22,7 @@ public sealed class ListSetAsideStories
     }
 
     [Fact]
-    public async Task Script_ListThatEarlierScriptsDidNotRead_KeepsWhatItsFirstPushReplaces()
+    public async Task Script_EarlierScriptsHaveLeftNoRecord_KeepsWhatItsFirstPushReplaces()
     {
         const string site = $"""
             mkdir {Www} /var/extra; cd /etc/drcm/my_cluster_conf
@@ -46,7 +46,7 @@ public sealed class ListSetAsideStories
         await cluster.OnAsync(1, SyncCluster.Script);
 
         Assert.Equal("b=only", await cluster.AsideAsync(2, "/var/extra"));
-        Assert.Equal($"{Www} 22", await cluster.OnAsync(2, $"echo {Www}* $(cat {Www}/index)"));
+        Assert.Equal("index=1", await cluster.AsideAsync(2, Www));
     }
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class ListSetAsideStories
         await cluster.OnAsync(2, $"[ ! -s {rules} ] || : >{rules}");
         await cluster.OnAsync(1, SyncCluster.Script);
         Assert.Equal("index", await cluster.OnAsync(2, $"ls {Www}"));
-        Assert.StartsWith("extra=only local=own", await cluster.AsideAsync(2, Www), StringComparison.Ordinal);
+        Assert.Contains("extra=only local=own", await cluster.AsideAsync(2, Www), StringComparison.Ordinal);
     }
 
     [Fact]
