@@ -52,7 +52,7 @@ internal sealed unsafe partial class TreeWatch : IDisposable
         new Thread(Run) { IsBackground = true, Name = "watch" }.Start();
     }
 
-    /// <summary>Held by whoever uses one of the lists.</summary>
+    /// <summary>Protects the lists.</summary>
     public Lock Lock { get; } = new();
 
     public List<ChangeList> Lists { get; } = [];
