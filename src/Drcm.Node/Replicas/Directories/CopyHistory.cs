@@ -17,7 +17,7 @@ internal sealed class CopyHistory(string spoolDir, string runDir)
 
     /// <summary>File name prefix for the lists of the <c>file_system_sync</c> scripts; rows of cm.cfg have another
     /// one.</summary>
-    private const string ListPrefix = "list-";
+    public const string ListPrefix = "list-";
 
     private readonly ConcurrentDictionary<string, CopyLineage> _known = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();

@@ -60,6 +60,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private (string Row, string Copy)[]? _copied;
     private ImmutableArray<CopyReport> _published = [];
     private Task _flush = Task.CompletedTask;
+    private ClusterState? _looked;
     private volatile bool _hasRows;
 
     public Replicator(NodeId self, CopyHistory copies, PushGates gates, TimeProvider time, ILogger<Replicator> logger)
@@ -79,7 +80,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     /// <summary>Set before any other use. The node loop is created together with this object.</summary>
     public ReplicatorLinks Links { private get; set; } = null!;
 
-    private bool HasLists => !Links.Scripts.All.IsEmpty || _history.Records.Known.Any();
+    private bool HasLists =>
+        !Links.Scripts.All.IsEmpty || Links.Scripts.Inherited.Count > 0 || _history.Records.Known.Any();
 
     /// <summary>Sets the configuration in force; on the loop's thread, so it uses no disk.</summary>
     /// <remarks>While cm.cfg does not replicate a file, people may write or delete it on any node. So a row that copies
@@ -137,6 +139,9 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         var ended = _started.FindAll(task => task.IsCompleted);
         _started.RemoveAll(ended.Contains);
         await Task.WhenAll(ended);
+        // A crontab of cm.cfg is installed only after an event.
+        if (!ReferenceEquals(state, _looked) && (_looked = state).Definition is not null)
+            _started.AddRange(Links.Scripts.StartInherited(ListTimeout, cancellationToken));
         var (all, isUrgent) = (FilesOf(state).ToList(), false);
         var owned = all.Where(files => files.OwnerIn(state).Node == _self)
             .ToDictionary(CopyName.Of, files => files.OwnerIn(state).Token);

@@ -4,6 +4,7 @@ using Drcm.Node.Host.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Configuration.Syntax.Crontabs;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Status;
 
@@ -30,6 +31,8 @@ internal sealed record ListUse(NodePair Pair, string User, bool IsShared)
 /// <summary>The scripts <c>file_system_sync/sync_LIST.sh</c> that have run on this node. The daemon runs them
 /// itself after a start, when the other node returns, and before a planned move, so that none of these waits for cron.
 /// The spool remembers those of both nodes, because the log does.</summary>
+/// <remarks>Feature level 5 has stored only the names of lists. So the cron job of such a list runs once at once, or a
+/// move before its next run would have no last push.</remarks>
 internal sealed class ListScripts(string configurationDirectory, string folder, PushTools tools)
 {
     /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
@@ -40,6 +43,37 @@ internal sealed class ListScripts(string configurationDirectory, string folder, 
     public ConcurrentDictionary<string, ListUse> All { get; } =
         new(BestEffort.Read(() => Read(folder), []), StringComparer.Ordinal);
 
+    /// <summary>The lists that only an earlier release has pushed or received here.</summary>
+    public HashSet<string> Inherited { get; } =
+    [
+        .. BestEffort
+            .Read(() => Directory.GetFiles(folder, $"{CopyHistory.ListPrefix}*"), [])
+            .Select(path => Path.GetFileName(path)[CopyHistory.ListPrefix.Length..])
+            .Where(list => !File.Exists(Path.Combine(folder, Prefix + list))),
+    ];
+
+    public ListJobs Jobs { private get; init; } = new("/");
+
+    /// <summary>Starts the cron jobs of <see cref="Inherited"/> lists, as far as they are installed.</summary>
+    public IEnumerable<Task> StartInherited(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        foreach (var list in Inherited.ToArray())
+        {
+            if (Jobs.Of(list) is not { } job || !Inherited.Remove(list) || All.ContainsKey(list))
+                continue;
+            var call = new ScriptCall
+            {
+                Resource = default,
+                Action = ScriptAction.Push,
+                Context = new(tools.Self, LogIndex.None, $"first run of {list} after an upgrade"),
+                Words = [$"{job.Shell} -c {ShellWords.Quoted(CronCommand.Text(job))}"],
+                RunAs = new(job.User, ""),
+                Timeout = limit,
+            };
+            yield return new ScriptRunner().RunAsync(call, cancellationToken);
+        }
+    }
+
     /// <summary>Notes a request of a script.</summary>
     /// <param name="isFirst">It begins a run. Cron may do that while the last run still pushes.</param>
     public ListUse Asking(SyncRequest request, NodePair pair, string user, bool isFirst)
@@ -49,7 +83,7 @@ internal sealed class ListScripts(string configurationDirectory, string folder, 
             return known;
         var use = new ListUse(pair, user, request.IsShared) { Revision = isFirst ? request.Rules : "" };
         var text = $"{pair.Primary}\n{pair.Backup}\n{user}\n{use.IsShared}\n";
-        if (known is null ? use.IsShared : (known.Pair, known.User, known.IsShared) != (pair, user, use.IsShared))
+        if (known is null || (known.Pair, known.User, known.IsShared) != (pair, user, use.IsShared))
         {
             BestEffort.Do(() =>
                 DurableFile.Replace(
