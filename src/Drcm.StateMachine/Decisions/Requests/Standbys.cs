@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Members;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
@@ -13,6 +14,11 @@ internal static class Standbys
     {
         var until = command.End?.Until;
         var nodes = Find(plan, command.Node);
+        if (new Reboots(plan.State, command.Reports).Refused([.. nodes.Select(node => node.Id)]) is { } noQuorum)
+        {
+            plan.Refuse(noQuorum);
+            return;
+        }
         // The risks depend on where resources go when all these nodes stand by.
         var trial = new Plan(plan.State);
         var changed = nodes.Where(node => TrySet(trial, node, until)).ToArray();
