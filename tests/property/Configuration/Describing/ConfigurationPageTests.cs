@@ -90,7 +90,7 @@ public sealed partial class ConfigurationPageTests
             [CM_SERVICES]
             web, nginx
             [CM_GROUPS]
-            web, ip:web, service:web, nodes=all
+            web, service:web, ip:web, nodes=all
             ```
 
             Instead of `nodes=`, you can use the two [node keys](configuration.md#cm_node) from the table above.
