@@ -40,6 +40,7 @@ internal static class NodeCommand
     {
         var (node, end) = (NameOrSite(), new EndOptions());
         var (gap, loss) = (OperatorAction.AcceptGap(), OperatorAction.AcceptLoss());
+        var force = OperatorAction.Force("a start is known to fail, or the node's reboot would end the quorum");
         var command = new Command(
             "standby",
             "move the node's resources to other nodes and start none there until it is activated; it still votes"
@@ -48,6 +49,7 @@ internal static class NodeCommand
             node,
             gap,
             loss,
+            force,
         };
         end.AddTo(command);
         return command.Moving(
@@ -56,7 +58,7 @@ internal static class NodeCommand
                 var name = parsed.GetRequiredValue(node);
                 var request = end.Limit(
                     parsed,
-                    new NodeStandbyRequest(name, parsed.GetValue(gap), parsed.GetValue(loss))
+                    new NodeStandbyRequest(name, parsed.GetValue(gap), parsed.GetValue(loss), parsed.GetValue(force))
                 );
                 return request with { Node = await NodenameAsync(client, name, cancellationToken) };
             }

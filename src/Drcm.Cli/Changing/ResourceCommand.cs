@@ -70,6 +70,7 @@ internal static class ResourceCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var (end, gap, loss) = (new EndOptions(), OperatorAction.AcceptGap(), OperatorAction.AcceptLoss());
+        var force = OperatorAction.Force("its start is known to fail there");
         var command = new Command(
             "move",
             "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the "
@@ -80,6 +81,7 @@ internal static class ResourceCommand
             node,
             gap,
             loss,
+            force,
         };
         end.AddTo(command);
         return command.Moving(
@@ -90,7 +92,8 @@ internal static class ResourceCommand
                         await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
                         parsed.GetValue(node),
                         parsed.GetValue(gap),
-                        parsed.GetValue(loss)
+                        parsed.GetValue(loss),
+                        parsed.GetValue(force)
                     )
                 )
         );

@@ -66,6 +66,7 @@ internal static class OperatorCommands
             {
                 AcceptsGap = r.AcceptsGap,
                 AcceptsLoss = r.AcceptsLoss,
+                IsForced = r.IsForced,
             }),
             NodeActivateRequest r => OfNode(r, r.Node, node => new Activate(node)),
             ResourceMoveRequest r => ReadMove(r),
@@ -131,6 +132,7 @@ internal static class OperatorCommands
         {
             AcceptsGap = request.AcceptsGap,
             AcceptsLoss = request.AcceptsLoss,
+            IsForced = request.IsForced,
         });
     }
 

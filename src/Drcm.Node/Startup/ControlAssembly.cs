@@ -4,6 +4,7 @@ using Drcm.Node.History.Audit;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Loop;
 using Drcm.Node.Replicas.Directories;
+using Drcm.Node.Resources.Checks;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
@@ -90,6 +91,19 @@ internal sealed class ControlAssembly
         var networks = new NetworksHandler(Identity.Id, Peers, () => Loop.State);
         networks.Open();
         Routes.Add<NetworksRequest>(async (_, _, stop) => new(Networks: await networks.AskAsync(stop)));
+    }
+
+    public void AddTargetChecks(ReadinessMonitor readiness)
+    {
+        var checks = new TargetChecks(Identity.Id, Peers, readiness, () => Loop.State);
+        checks.Open();
+        Routes.Add<TargetCheckRequest>(
+            async (_, _, stop) =>
+            {
+                await checks.AskAllAsync(stop);
+                return new(Text: "");
+            }
+        );
     }
 
     public void AddKeys(KeyRotator rotator)

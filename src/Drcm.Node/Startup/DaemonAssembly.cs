@@ -41,7 +41,7 @@ internal static class DaemonAssembly
             resources.Replicator
         );
         var service = new ServiceAssembly(node, core, commands, loggers);
-        var (control, dismissed, followDisks) = service.AssembleControl(loggers);
+        var (control, dismissed, followDisks) = service.AssembleControl(readiness, loggers);
         var http = service.AssembleHttp(loggers);
         return new DaemonParts(
             identity,

@@ -61,6 +61,7 @@ internal static class ReadinessAssembly
             what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true
         )
         {
+            LookAtHost = host.CheckAsync,
             Changed = found => loop.Notice((own, _) => own.ReadinessSeen(found)),
             Stagger = () => PeerReadiness.TurnOf(self, loop.State.Definition ?? identity.Definition),
         };

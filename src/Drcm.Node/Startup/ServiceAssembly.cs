@@ -5,6 +5,7 @@ using Drcm.Node.Host.Scripts;
 using Drcm.Node.Loop;
 using Drcm.Node.Protection.Guarding;
 using Drcm.Node.Replicas.Databases;
+using Drcm.Node.Resources.Checks;
 using Drcm.Node.Service.Alerts;
 using Drcm.Node.Service.Commands;
 using Drcm.Node.Service.Control;
@@ -98,6 +99,7 @@ internal sealed class ServiceAssembly
 
     /// <summary>Creates the control socket with the handlers of all requests.</summary>
     public (ControlServer Server, Task Dismissed, Func<CancellationToken, Task> FollowDisks) AssembleControl(
+        ReadinessMonitor readiness,
         ILoggerFactory loggers
     )
     {
@@ -108,6 +110,7 @@ internal sealed class ServiceAssembly
         words.AddHistory(_node.Peers.History, Audit);
         words.AddTiming(Timing);
         words.AddNetworks();
+        words.AddTargetChecks(readiness);
         words.AddKeys(Rotator);
         var dismissal = new Dismissal(identity.Id, log, _loop, ring);
         words.AddDismissal(dismissal);

@@ -53,6 +53,9 @@ public abstract record MovingCommand : WishCommand
     /// <summary>The operator accepts that the target has an old copy of a directory.</summary>
     public bool AcceptsLoss { get; init; }
 
+    /// <summary>The operator accepts an outage that is known beforehand.</summary>
+    public bool IsForced { get; init; }
+
     internal override WishCommand By(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports) =>
         base.By(state, reports) is MovingCommand move ? move with { Reports = reports } : this;
 }

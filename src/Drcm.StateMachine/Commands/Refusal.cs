@@ -40,6 +40,9 @@ public enum RefusalCode
 
     /// <summary>Some nodes need a newer release.</summary>
     NeedsUpgrade,
+
+    /// <summary>The node stands by already, but is not safe to reboot.</summary>
+    NotEmpty,
 }
 
 public static class RefusalCodes

@@ -2,6 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions;
 
@@ -48,7 +49,8 @@ internal static class FailureCounts
         {
             if (!plan.State.Slots.TryGetValue(id, out var slot))
                 continue;
-            if (!Of(plan.State, slot).TryGetValue(node, out var count))
+            // Another try would interrupt the clients at a time that nobody has chosen.
+            if (!Of(plan.State, slot).TryGetValue(node, out var count) || PlannedMoves.HasReturned(plan.State, slot))
                 continue;
             plan.Emit(
                 new FailuresCleared(id, node),

@@ -15,7 +15,17 @@ internal static class Sentences
 
     public static string Troubled(NodeId node) => $"{node} has trouble of its own";
 
-    public static string Failing(NodeId node, string what, long count) => $"{node} failed {what} {count} times";
+    public static string Failing(NodeId node, string what, long count) =>
+        $"{node} failed {what} {(count == 1 ? "once" : $"{count} times")}";
+
+    /// <summary>Why a slot has come back from a planned move.</summary>
+    public static string FailedMove(SlotState failed) =>
+        $"{failed.Id.Resource} has not started on {failed.Move!.FailedOn}";
+
+    /// <summary>The same with the error and the remedy.</summary>
+    public static string Returned(SlotState failed) =>
+        $"{FailedMove(failed)} ({failed.LastFailure}); correct that, then drcm resource clear "
+        + $"{ShellWords.Quoted(failed.Id)} moves it again";
 
     /// <summary>What an event means for the resources of a node. A witness has none.</summary>
     public static string Unless(ClusterState state, NodeId witness, string otherwise) =>

@@ -23,7 +23,7 @@ internal static class Assignment
         var topology = all.Slots[e.Slot];
         if (!topology.Lists(definition, e.Node))
             return $"{e.Node} is not listed for {e.Slot}";
-        if (WhyUnfit(state, definition, e.Node) is { } why)
+        if (WhyUnfit(state, definition, e.Node, topology.Unit) is { } why)
             return why;
         var identity = topology.IdentityAt(state.Level);
         if (OtherHolder(state, topology) is { } held)
@@ -135,6 +135,7 @@ internal static class Assignment
             slot with
             {
                 Phase = SlotPhase.Revoked,
+                Move = PlannedMoves.AtStop(state, slot),
                 Since = context.At,
                 Reason = context.Reason,
             }
@@ -175,7 +176,7 @@ internal static class Assignment
         || (slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length == 0 && slot.Owner != node)
         || (slot.IsOccupied && slot.Owner == node);
 
-    private static string? WhyUnfit(ClusterState state, ClusterDefinition definition, NodeId id)
+    private static string? WhyUnfit(ClusterState state, ClusterDefinition definition, NodeId id, Unit unit)
     {
         if (
             !state.Nodes.TryGetValue(id, out var node)
@@ -188,6 +189,7 @@ internal static class Assignment
             return $"{id} is a witness";
         if (node.Status != NodeStatus.Up)
             return $"{id} is not up";
-        return node.Standby == StandbyKind.None ? null : $"{id} stands by";
+        var isWayBack = node.Standby == StandbyKind.Operator && PlannedMoves.Open(state, unit)?.From == id;
+        return node.Standby == StandbyKind.None || isWayBack ? null : $"{id} stands by";
     }
 }

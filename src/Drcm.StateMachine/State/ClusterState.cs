@@ -335,6 +335,9 @@ public sealed record SlotState
     /// It gets the slot back if it can run it. Null: there is none.</summary>
     public NodeId? InterruptedOn { get; init; }
 
+    /// <summary>Set while the slot is on its way, and if it has come back to a node that stands by.</summary>
+    public PlannedMove? Move { get; init; }
+
     /// <summary>The node that had to release the slot during a maintenance, and gets it back before the end of the
     /// maintenance. Null: there is none, or it has the slot again.</summary>
     public NodeId? ReservedFor { get; init; }

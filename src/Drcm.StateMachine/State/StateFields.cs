@@ -185,8 +185,12 @@ internal static class StateFields
             IsInRepair = f.HasMore(s.IsInRepair) && f.Flag(s.IsInRepair),
             LastSite = f.HasMore(s.LastSite.Length > 0) ? f.Name(s.LastSite) : "",
             InterruptedOn = f.HasMore(s.InterruptedOn is not null) ? f.NodeOrNone(s.InterruptedOn) : null,
+            Move = f.HasValue(s.Move is not null) ? f.Part(s.Move, Move) : null,
         };
     }
+
+    private static PlannedMove Move(ref StoredFields f, PlannedMove? move) =>
+        new(f.Node(move?.From), f.Run(move?.Incarnation), f.NodeOrNone(move?.FailedOn));
 
     private static WishNote? Note(ref StoredFields f, WishNote? note) =>
         f.HasValue(note is not null) ? f.Part(note, NoteInPlace) : null;

@@ -10,6 +10,9 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
     /// <summary>The problem as a clause, with its remedy if the reason has none.</summary>
     public string Problem => ProblemOf(Node.Value, What, Known.Why);
 
+    /// <summary>The same without the remedy.</summary>
+    public string Finding => $"{Title}: {Known.Why}";
+
     /// <summary>The same without the reason.</summary>
     public string Title => TitleOf(Node.Value, What);
 

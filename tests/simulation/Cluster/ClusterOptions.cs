@@ -60,6 +60,9 @@ internal sealed record ClusterOptions
     /// <summary>One fault lasts, and then hosts fail together, in place of the many short faults.</summary>
     public bool IsLasting { get; init; }
 
+    /// <summary>Operators move resources while something is wrong, in place of the many short faults.</summary>
+    public bool IsPlanned { get; init; }
+
     /// <summary>The disks of the spools are slow, pause and give errors, between fewer of the other faults.</summary>
     public bool HasSickDisks { get; init; }
 
@@ -67,6 +70,8 @@ internal sealed record ClusterOptions
     public ClusterStory StoryOf(ulong seed)
     {
         var story = FaultsOf(seed);
+        if (IsPlanned)
+            return PlannedWork.Of(story);
         if (IsLasting)
             return LastingStories.Of(story, HasSickDisks);
         var isFromPrevious = IsUpgraded && !story.LosesMajority && (HasDatabase || HasDisk || seed % 2 == 1);
@@ -99,7 +104,7 @@ internal sealed record ClusterOptions
         + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
         + $"{(HasDirectory ? " --directories" : "")}{(IsLasting ? " --lasting" : "")}"
         + $"{(HasSickDisks ? " --sick-disks" : "")}{(BootsAlone ? " --boot-alone" : "")}"
-        + $"{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
+        + $"{(IsPlanned ? " --planned" : "")}{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
         + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
         + $"{(Break is null ? "" : $" --break {Break}")}";
 }

@@ -76,6 +76,8 @@ internal static class FaultVerbs
             ["a-site-serves"] = (0, 1, (w, _, _) => SiteFaults.ExpectService(w)),
             ["check-causes"] = (0, 1, CauseChecks.Run),
             ["check-outages"] = (0, 1, OutageTrial.Run),
+            ["try-standby"] = (0, 1, PlannedWork.Try),
+            ["try-move"] = (0, 50, PlannedWork.Try),
             ["try-loss"] = (0, 1, LossTrial.Run),
             ["try-remedies"] = (0, 1, RemedyTrial.Run),
             ["lose"] = (0, 1, (_, h, _) => h.Lose()),

@@ -77,6 +77,17 @@ internal static class LyingLeaders
             },
         };
 
+    /// <summary>Broken: gives nothing back to a node that stands by.</summary>
+    public static DecisionRules NeverGoesBack { get; } =
+        DecisionRules.All with
+        {
+            Decide = (state, command) =>
+                Decider.Decide(state with { Slots = state.Slots.SetItems(WithoutMoves(state)) }, command),
+        };
+
+    private static IEnumerable<KeyValuePair<SlotId, SlotState>> WithoutMoves(ClusterState state) =>
+        state.Slots.Values.Select(slot => KeyValuePair.Create(slot.Id, slot with { Move = null }));
+
     /// <summary>Broken: a node that returns may own resources again, even if it still runs old ones.</summary>
     public static DecisionRules ReadmitsHolders { get; } =
         DecisionRules.All with

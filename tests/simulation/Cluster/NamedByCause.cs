@@ -62,7 +62,9 @@ internal sealed class NamedByCause
         cause.Code switch
         {
             CauseCode.Operator => IsAny(_together.All(slot.Id), s => s.MoveTarget == cause.Target),
-            CauseCode.Failures => IsAny(_together.All(slot.Id), s => HasFailed(s, cause.Owner)),
+            CauseCode.Failures => IsAny(_together.All(slot.Id), s =>
+                HasFailed(s, cause.Owner) || s.Move?.FailedOn == cause.Owner
+            ),
             CauseCode.Standby or CauseCode.Trouble or CauseCode.Shutdown => IsAny(_together.All(slot.Id), s =>
                 s.Owner == cause.Owner && StandsBy(cause.Owner)
             ),
@@ -127,6 +129,7 @@ internal sealed class NamedByCause
             && (
                 slot.MoveTarget == other
                 || slot.ReservedFor == other
+                || (slot.Move is { FailedOn: not null } move && move.From == other)
                 || HasFailed(slot, home)
                 || !slot.Foreign.IsEmpty
                 || Row(id)?.Apart.Length > 0

@@ -24,10 +24,13 @@ internal sealed record DrillPlan(
         ControlClient client,
         DrillOptions options,
         CancellationToken cancellationToken
-    ) =>
-        await MakeAsync(await client.StatusAsync(cancellationToken), options, r =>
+    )
+    {
+        await client.CheckTargetsAsync(cancellationToken);
+        return await MakeAsync(await client.StatusAsync(cancellationToken), options, r =>
             client.ForecastAsync(r, cancellationToken)
         );
+    }
 
     public static async Task<DrillPlan> MakeAsync(
         ClusterStatus status,

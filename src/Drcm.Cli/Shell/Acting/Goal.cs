@@ -49,6 +49,9 @@ internal sealed record Goal(string Slot, string? Node, long Former)
             else if (request is ResourceRestartRequest && goals.GetValueOrDefault(slot.Slot) is { Node: null })
                 goals[slot.Slot] = new Goal(slot.Slot, slot.Owner, slot.Token);
         }
+        // A slot may go to another node than the forecast has, or come back. Where it runs is checked afterwards.
+        if (request is NodeStandbyRequest)
+            return [.. goals.Values.Select(g => g with { IsAnywhere = g.Node is not null })];
         if (request is not (ClusterStartRequest or ResourceStartRequest))
             return [.. goals.Values];
         // A start names no node, and that of a database is chosen only when its replicas have reported.
@@ -64,7 +67,9 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     }
 
     public bool IsReached(SlotLine? now) =>
-        IsAnywhere ? now is { IsRunning: true } || (now?.StoppedWith is { } stopped && Excuses.Contains(stopped))
+        IsAnywhere
+            ? (now is { IsRunning: true } && now.Token > Former)
+                || (now?.StoppedWith is { } stopped && Excuses.Contains(stopped))
         : Node is null ? now is null or { Owner: null }
         : now is { IsRunning: true } && now.Owner == Node && now.Token > Former;
 
@@ -88,7 +93,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         if (now is { IsRunning: true } && now.Owner == Node)
             return $"{Slot} was not restarted and goes on running; drcm why {ShellWords.Quoted(Slot)} says why";
         var wanted =
-            IsAnywhere ? "does not run"
+            IsAnywhere ? (now is { IsRunning: true } ? $"stays on {now.Owner}" : "does not run")
             : Node is null ? "is not stopped"
             : $"does not run on {Node}";
         var why = now switch

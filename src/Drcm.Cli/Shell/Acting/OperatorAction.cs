@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Drcm.Cli.Shell.Forecasts;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
+using Command = System.CommandLine.Command;
 
 namespace Drcm.Cli.Shell.Acting;
 
@@ -51,16 +53,20 @@ internal static class OperatorAction
             {
                 var (asked, isJson) = (await request(parsed, client, cancellationToken), parsed.GetValue(json));
                 var names = await client.NamesAsync(parsed.Terminal, isJson, cancellationToken);
+                if (asked is NodeStandbyRequest or ResourceMoveRequest { Target: not null })
+                    await client.CheckTargetsAsync(cancellationToken);
                 if (parsed.GetValue(dryRun))
-                    return Foretell(
-                        parsed.Terminal,
-                        await client.ForecastAsync(asked, cancellationToken),
-                        isJson,
-                        names
-                    );
+                {
+                    var forecast = await client.ForecastAsync(asked, cancellationToken);
+                    if (asked is NodeStandbyRequest && forecast.Refusal == RefusalCode.Unchanged.Word())
+                        forecast = forecast with { Notes = forecast.Refused, Refused = [], Refusal = null };
+                    return Foretell(parsed.Terminal, forecast, isJson, names);
+                }
                 var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
                 waiting?.Names = names;
                 var answer = await client.CommandAsync(asked, cancellationToken);
+                if (RebootCheck.IsRepeated(asked, answer.Refusal))
+                    answer = await RebootCheck.RepeatedAsync(client, asked, waiting is not null, cancellationToken);
                 answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
                 return waiting is null
                     ? Report(parsed.Terminal, answer, isJson, EndOf(asked))
@@ -99,6 +105,9 @@ internal static class OperatorAction
 
     public static Option<bool> AcceptLoss() =>
         new("--accept-loss") { Description = "also if the next owner has an old copy of a replicated directory" };
+
+    /// <param name="outage">What the operator accepts, as a clause.</param>
+    public static Option<bool> Force(string outage) => new("--force") { Description = $"also if {outage}" };
 
     /// <summary>Prints the forecast of a dry run, or why the command would be refused.</summary>
     /// <returns>The exit code: as if the command had been given.</returns>

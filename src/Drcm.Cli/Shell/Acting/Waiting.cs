@@ -35,6 +35,9 @@ internal sealed class Waiting
 
     private bool IsClusterStop { get; init; }
 
+    /// <summary>It has taken effect only if its node is safe to reboot; null: the command is another one.</summary>
+    private NodeStandbyRequest? Standby { get; init; }
+
     public static Option<bool> Option() =>
         new("--wait")
         {
@@ -54,6 +57,7 @@ internal sealed class Waiting
         return new Waiting(client, Goal.Of(request, forecast, before), clock ?? TimeProvider.System)
         {
             IsClusterStop = request is ClusterStopRequest,
+            Standby = request as NodeStandbyRequest,
         };
     }
 
@@ -75,6 +79,8 @@ internal sealed class Waiting
             return report(answer);
         var missed = await MissedAsync(answer.Index, cancellationToken);
         var took = _clock.GetElapsedTime(_began);
+        if (missed.IsEmpty && Standby is not null)
+            missed = [.. (await RebootCheck.WhyNotAsync(_client, Standby, cancellationToken)).Select(Names.In)];
         if (isJson)
         {
             var waited = new WaitedAnswer(

@@ -54,6 +54,20 @@ internal sealed class ControlClient(string socketPath, int? patience = null)
         }
     }
 
+    /// <summary>Has the nodes check which resources they could start, so that a planned move is decided by fresh
+    /// findings.</summary>
+    public async Task CheckTargetsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await OneAsync(new TargetCheckRequest(), a => a.Text, cancellationToken);
+        }
+        catch (ControlException e) when (e.Code == ExitCodes.Usage)
+        {
+            // The daemon's release does not know this request, and has only its periodic checks.
+        }
+    }
+
     /// <summary>The state of the cluster, without secrets.</summary>
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) =>
         OneAsync(new StateRequest(), a => a.State, cancellationToken);

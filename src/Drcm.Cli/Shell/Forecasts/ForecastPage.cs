@@ -105,7 +105,11 @@ internal static class ForecastPage
     }
 
     private static string Length(ForecastOutageLine gap) =>
-        (gap.IsExact ? "" : "at least ") + Seconds(gap.LastsMs!.Value);
+        (
+            gap.IsLongest ? "up to "
+            : gap.IsExact ? ""
+            : "at least "
+        ) + Seconds(gap.LastsMs!.Value);
 
     private static IEnumerable<string> Owners(ForecastAnswer answer)
     {

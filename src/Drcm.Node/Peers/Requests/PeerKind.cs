@@ -76,4 +76,10 @@ internal static class PeerKind
 
     /// <summary>The permanent addresses of the node's host, for the advice of a second network.</summary>
     public const byte Networks = 57;
+
+    /// <summary>The node is to check its host before a planned move. Question and answer are empty.</summary>
+    public const byte TargetCheck = 70;
+
+    /// <summary>How long systemd lets the named unit stop, for a forecast.</summary>
+    public const byte StopLimit = 71;
 }

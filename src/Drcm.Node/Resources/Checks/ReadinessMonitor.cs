@@ -2,11 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 using Drcm.Consensus;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
+using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Resources.Checks;
 
 /// <summary>Looks every few minutes for what would keep this node from taking over, so that people know it before a
-/// failure. The findings move nothing.</summary>
+/// failure. The findings move nothing, but they hold planned moves back.</summary>
 /// <param name="look">Finds everything.</param>
 /// <param name="isLogged">Whether the log has a finding of that name for this node.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and a look may outlast the daemon.")]
@@ -26,6 +27,11 @@ internal sealed class ReadinessMonitor(
     private readonly SemaphoreSlim _turn = new(1);
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ImmutableArray<UnfitReport> _found = [];
+    private ImmutableArray<UnfitReport> _reported = [];
+
+    /// <summary>The quick part of a look, which has the findings about resources; null: it has failed.</summary>
+    public Func<CancellationToken, Task<ImmutableArray<UnfitReport>?>> LookAtHost { private get; init; } =
+        _ => Task.FromResult<ImmutableArray<UnfitReport>?>(null);
 
     /// <summary>Receives all findings after each look.</summary>
     public Action<ImmutableArray<UnfitReport>>? Changed { get; set; }
@@ -69,7 +75,8 @@ internal sealed class ReadinessMonitor(
             // A look at a file on a disk that hangs must not keep the daemon from ending.
             var found = await Task.Run(() => look(cancellationToken), cancellationToken).WaitAsync(cancellationToken);
             var former = _found.Select(f => f.What).ToHashSet(StringComparer.Ordinal);
-            Changed?.Invoke([
+            _reported =
+            [
                 .. found.Where(f =>
                     isAsked
                     || IsRemark(f)
@@ -77,7 +84,8 @@ internal sealed class ReadinessMonitor(
                     || former.Contains(f.What)
                     || isLogged(f.What)
                 ),
-            ]);
+            ];
+            Changed?.Invoke(_reported);
             // The pause of the loop depends on whether there are findings.
             if (isAsked && !found.All(IsRemark) && _found.All(IsRemark))
                 LookAgain();
@@ -88,6 +96,31 @@ internal sealed class ReadinessMonitor(
             _turn.Release();
         }
     }
+
+    /// <summary>Renews only the findings about resources, and reports them at once.</summary>
+    /// <returns>The resources that would not start.</returns>
+    public async Task<ImmutableArray<string>> CheckResourcesAsync(CancellationToken cancellationToken)
+    {
+        if (await LookAtHost(cancellationToken) is not { } ofHost)
+            return [.. _reported.Select(f => f.What).Where(IsOfResource)];
+        var found = ofHost.RemoveAll(f => !IsOfResource(f.What));
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            if (!found.IsEmpty && _found.All(IsRemark))
+                LookAgain();
+            _found = _found.RemoveAll(f => IsOfResource(f.What)).AddRange(found);
+            _reported = _reported.RemoveAll(f => IsOfResource(f.What)).AddRange(found);
+            Changed?.Invoke(_reported);
+            return [.. found.Select(f => f.What)];
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public static bool IsOfResource(string what) => UnfitNode.IsOfReadiness(what) && HostFault.Of(what) is null;
 
     private static bool IsRemark(UnfitReport finding) => HostFault.Of(finding.What) is { IsRemark: true };
 }

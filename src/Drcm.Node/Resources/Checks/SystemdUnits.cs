@@ -109,6 +109,24 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         }
     }
 
+    /// <returns>How long systemd waits for a service to stop; null: it does not tell.</returns>
+    public static async Task<TimeSpan?> StopLimitAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var bus = await ConnectAsync().WaitAsync(cancellationToken);
+            var path = await PathAsync(bus, $"{name}.service").WaitAsync(cancellationToken);
+            var all = await PropertiesAsync(bus, path, AllInterfaces).WaitAsync(cancellationToken);
+            return all.TryGetValue("TimeoutStopUSec", out var limit) && all["LoadState"].GetString() == "loaded"
+                ? TimeSpan.FromMicroseconds(Math.Min(limit.GetUInt64(), TimeSpan.FromDays(1).TotalMicroseconds))
+                : null;
+        }
+        catch (DBusExceptionBase)
+        {
+            return null;
+        }
+    }
+
     public void Dispose()
     {
         _bus?.Dispose();

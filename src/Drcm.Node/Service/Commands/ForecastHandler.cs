@@ -33,11 +33,14 @@ internal sealed class ForecastHandler
     private readonly IPeerRequests _peers;
     private readonly NodeLoop _loop;
     private readonly string _history;
+    private readonly StopLimits _limits;
 
     /// <param name="history">Path of audit.db.</param>
     public ForecastHandler(string self, IReplicatedLog log, IPeerRequests peers, NodeLoop loop, string history)
     {
         (_self, _log, _peers, _loop, _history) = (self, log, peers, loop, history);
+        _limits = new StopLimits(self, peers);
+        _limits.Open();
         Call.Serve(peers, AnswerAsync);
     }
 
@@ -101,12 +104,11 @@ internal sealed class ForecastHandler
         if (state.Definition is null)
             return Refusal("the cluster is not configured yet");
         // Not on the loop: a forecast for a large cluster takes longer than a keep-alive may wait.
-        var result = await Task.Run(() => Make(state, view, command), cancellationToken);
+        var past = await Task.Run(() => Times(_history, state), cancellationToken);
+        var forecast = new Forecast(state, view, await _limits.AddAsync(past, state, cancellationToken));
+        var result = await Task.Run(() => forecast.After(new WhatIf.Commanded(command)), cancellationToken);
         return new ControlAnswer(Forecast: ForecastAnswer.Of(result));
     }
-
-    private ForecastResult Make(ClusterState state, LeaderView view, Command command) =>
-        new Forecast(state, view, Times(_history, state)).After(new WhatIf.Commanded(command));
 
     /// <summary>How long starts and stops have taken.</summary>
     /// <param name="path">Path of audit.db.</param>

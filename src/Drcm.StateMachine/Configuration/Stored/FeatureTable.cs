@@ -102,6 +102,7 @@ public static class FeatureTable
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.PacketLoss.Word()))
         ),
         new(FeatureLevel.Sixth, "the copies of replicated directories in the state"),
+        new(FeatureLevel.Sixth, "planned moves in the state, which may go back to a node that stands by"),
         new(FeatureLevel.Sixth, "a group in a row of [CM_REPLICATION]", d => d.Replications.Any(r => r.Group != "")),
         .. KindLayout
             .All.Where(k => k.Level > FeatureLevel.First)

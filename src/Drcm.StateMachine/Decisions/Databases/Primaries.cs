@@ -134,6 +134,8 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         let target = placement.Refuge(new Running(slot.Unit, slot.Unit.Members, node))
         select DatabaseRisks.WithOthers(DatabaseRisks.Of(state, this, slot.Unit, target), placement, slot, node);
 
+    public override IEnumerable<string> WhyNeeded(ImmutableArray<NodeId> nodes) => WaitingCommits.Without(state, nodes);
+
     public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
         Switchovers.Order(plan, this, unit, cause, names) || KeepsAddress(plan, unit, cause.Owner);
 

@@ -26,6 +26,17 @@ public static class WaitingCommits
     public static string? AtBeginning(DatabaseDefinition row) =>
         row.IsStrict ? Warning(row, "can confirm them, after copying all data") : null;
 
+    /// <summary>A clause for each database whose commits would wait while these nodes are off.</summary>
+    internal static IEnumerable<string> Without(ClusterState state, ImmutableArray<NodeId> nodes) =>
+        from slot in Topology.Of(state.Definition!).Databases
+        where slot.Resource is DatabaseDefinition { IsStrict: true }
+        let row = (DatabaseDefinition)slot.Resource
+        let database = state.Databases.GetValueOrDefault(row.Id.Nickname)
+        where database is { IsStopped: false }
+        let up = Replicas(state.Definition!, slot, database.Last.Node).Where(node => IsUp(state, node)).ToArray()
+        where up.Any(nodes.Contains) && up.Except(nodes).Count() < row.SyncCopies
+        select $"commits of {row.Id} would wait for its replica, because of sync={row.Sync.Word()}";
+
     /// <summary>Adds to the entry of a new configuration.</summary>
     /// <param name="before">The state without that entry.</param>
     internal static void Enforce(Plan plan, ClusterState before)

@@ -333,7 +333,7 @@ internal sealed class Board
 
     private Fitness WithoutLinks(int node, SlotTopology topology, SlotState slot)
     {
-        if (_fitness[node] != Fitness.Fit)
+        if (_fitness[node] != Fitness.Fit && !(_fitness[node] == Fitness.Standby && IsWayBack(node, topology.Unit)))
             return _fitness[node];
         if (Maintenance.Bars(_state, Id(node), slot))
             return Fitness.Maintained;
@@ -351,6 +351,21 @@ internal sealed class Board
             ? Fitness.Failing
             : Fitness.Fit;
     }
+
+    /// <summary>Whether a unit that has left a node for its standby has to go back: its start has failed, or no other
+    /// node is left.</summary>
+    private bool IsWayBack(int node, Unit unit) =>
+        PlannedMoves.Open(_state, unit) is { } move
+        && move.From == Id(node)
+        && !IsShuttingDown(move.From)
+        && (move.FailedOn is not null || !unit.Members[0].Candidates.Any(other => CanRunAll(other, unit)));
+
+    private bool CanRunAll(int node, Unit unit) =>
+        _fitness[node] == Fitness.Fit && unit.Members.All(member => CouldRun(Id(node), member));
+
+    /// <summary>The log has no such mark for a node that stands by already.</summary>
+    public bool IsShuttingDown(NodeId node) =>
+        CurrentReports.Of(_view, _state.Nodes[node]) is { Report.IsLeaving: true };
 
     /// <summary>Whether the first start of the cluster still waits for this node.</summary>
     public bool IsAwaited(int node) => _isWaitingForFirstStart && _fitness[node] == Fitness.Pending;

@@ -62,6 +62,8 @@ internal sealed record FailbackVerdict(
             return new FailbackVerdict(null, Apart: other);
         if (board.Replicas.HoldsFailback(running) is { } held)
             return held;
+        if (Readiness.Lack(state, home, running.Unit) is { } lack)
+            return new FailbackVerdict(Cause: null, Awaited: $"{home} could start {lack.What}");
         if (board.DiskOf(home) > DiskPace.Good)
             return new FailbackVerdict(Cause: null, Awaited: $"the disk of {home} is fast again");
         if (NotYetRunning(state, running) is { } used)

@@ -46,6 +46,9 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
     public override IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) =>
         kinds.SelectMany(kind => kind.RisksOfStandby(placement, node));
 
+    public override IEnumerable<string> WhyNeeded(ImmutableArray<NodeId> nodes) =>
+        kinds.SelectMany(kind => kind.WhyNeeded(nodes));
+
     public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
         Array.Exists(kinds, kind => kind.SwitchesOverBeforeMove(plan, unit, cause, names));
 

@@ -3,6 +3,7 @@ using Drcm.StateMachine.Decisions.Steps;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
@@ -30,22 +31,46 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                         + $"; drcm resource move {ShellWords.Quoted(running.Names[0])} cancels that"
                 );
         }
+        if (AfterFailedMove(running) is { } back)
+            return back;
         if (WhyLeave(unit, owner) is { } cause)
         {
             if (Board.Replicas.LeavesFirst(running) is { } first)
                 return new Placed(owner, $" until {first} has left, which stays if its last push fails");
-            return Refuge(running) is { } other
-                ? new Placed(other, Cause: cause with { Target = other })
-                : new Placed(
-                    owner,
-                    $", although {CauseText.Clause(cause)}: "
-                        + (Hindrance(running) ?? WhyNoReplica(running) ?? $"no other node can run {running.All} now")
-                );
+            var other = Refuge(running);
+            // These causes leave the unit running, and no operator has asked for the risk.
+            var lack =
+                other is not null && cause.Code is CauseCode.Trouble or CauseCode.Check
+                    ? Readiness.Lack(State, other.Value, unit)?.Finding
+                    : null;
+            if (other is not null && lack is null)
+                return new Placed(other, Cause: cause with { Target = other });
+            var why = lack ?? Hindrance(running) ?? WhyNoReplica(running) ?? $"no other node can run {running.All} now";
+            return new Placed(owner, $", although {CauseText.Clause(cause)}: {why}");
         }
         if (owner == running.Home || !IsReady(unit, running.Home))
             return new Placed(owner);
         var failback = FailbackVerdict.Of(State, View, Board, running);
         return new Placed(failback.Cause is null ? owner : running.Home, failback.WhyNot(running), failback.Cause);
+    }
+
+    /// <summary>A planned move ends where it began as soon as one start fails. Null: none has, or that node cannot
+    /// take the unit back.</summary>
+    private Placed? AfterFailedMove(Running running)
+    {
+        if (PlannedMoves.Failed(State, running.Unit) is not { Move: { } move } failed)
+            return null;
+        var (owner, of) = (running.Owner, running.Unit.IsSingle ? "" : $"{failed.Id}");
+        if (owner != move.From)
+        {
+            var count = failed.Failures.GetValueOrDefault(owner);
+            return owner == move.FailedOn && IsReady(running.Unit, move.From)
+                ? new Placed(move.From, Cause: new Cause(CauseCode.Failures, owner, move.From, of, count))
+                : null;
+        }
+        return WhyLeave(running.Unit, owner) is null or { Code: CauseCode.Standby } && !Board.IsShuttingDown(owner)
+            ? new Placed(owner, $": {Sentences.Returned(failed)}")
+            : null;
     }
 
     private string NotReady(Running running, NodeId wanted) =>
@@ -75,6 +100,12 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                     : $"{slot.Id} starts on {wanted} again: an operator restarts it"
             );
         }
+        if (
+            PlannedMoves.Failed(State, topology.Unit) is { Move.From: var source } failed
+            && (anchor ?? source) == source
+            && IsFit(topology, slot, source)
+        )
+            return new Placed(source, $"{slot.Id} goes back to {source}: {Sentences.FailedMove(failed)}");
         if (
             anchor is null
             && slot.InterruptedOn is { } last
@@ -147,14 +178,19 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             : new Placed(null, WhyNobody(topology, slot));
     }
 
-    /// <summary>The candidates in their order, but first by the age of their data, and then by their disks.</summary>
+    /// <summary>The candidates in their order, but first by the age of their data, then by whether the start is known
+    /// to fail, and then by their disks.</summary>
     private ImmutableArray<int> Ranked(SlotTopology topology, SlotState? slot)
     {
-        var (board, ranked) = (Board, InOrder(topology, slot));
+        var (state, board, ranked) = (State, Board, InOrder(topology, slot));
         return ranked.All(c => Handicap(c) == default) ? ranked : [.. ranked.OrderBy(Handicap)];
 
-        (int Newer, DiskPace Disk) Handicap(int node) =>
-            (board.Replicas.LagOf(topology.Unit, board.Id(node))?.Newer ?? 0, board.DiskOf(board.Id(node)));
+        (int Newer, bool Fails, DiskPace Disk) Handicap(int node) =>
+            (
+                board.Replicas.LagOf(topology.Unit, board.Id(node))?.Newer ?? 0,
+                Readiness.Lack(state, board.Id(node), topology.Unit) is not null,
+                board.DiskOf(board.Id(node))
+            );
     }
 
     /// <summary>The home node, then the backups that <c>nodes=</c> names, then those at the site of the last owner,
@@ -207,7 +243,9 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 ?? (
                     Apart.Beside(state, slot.Id, board.Id(c)) is { } other
                         ? $"{board.Id(c)} runs {other}, which it avoids"
-                        : board.DiskClause(board.Id(c)) ?? board.Replicas.LagOf(topology.Unit, board.Id(c))?.Clause
+                        : Readiness.Lack(state, board.Id(c), topology.Unit)?.Title
+                            ?? board.DiskClause(board.Id(c))
+                            ?? board.Replicas.LagOf(topology.Unit, board.Id(c))?.Clause
                 )
             )
             .ToArray();
@@ -236,17 +274,21 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         Board.CandidateOf(unit.Members[0], node) is >= 0 and var place && Board.CanTakeAll(place, unit, isReady: true);
 
     /// <summary>Why no other node can take over the databases of the unit; null: there are none.</summary>
-    public string? WhyNoReplica(Running running)
+    public string? WhyNoReplica(Running running) => running.Unit.Databases.IsEmpty ? null : Obstacles(running);
+
+    /// <summary>Why the unit has no <see cref="Refuge"/>; null: it has no other node.</summary>
+    public string? WhyNoOther(Running running) => Hindrance(running) ?? Obstacles(running);
+
+    private string? Obstacles(Running running)
     {
-        var (board, slot) = (Board, running.Slots[0]);
-        if (running.Unit.Databases.IsEmpty)
-            return null;
-        var known = State.Slots[slot.Id];
-        var others = slot
-            .Candidates.Where(c => board.Id(c) != running.Owner)
-            .Select(c => board.WhyAny(c, slot, known)?.Clause(slot.Id) ?? $"{board.Id(c)} is not reachable")
-            .Distinct();
-        return string.Join(", ", others) is { Length: > 0 } why ? why : null;
+        var (board, slot, known) = (Board, running.Slots[0], State.Slots[running.Slots[0].Id]);
+        var others =
+            from candidate in slot.Candidates
+            let node = board.Id(candidate)
+            where node != running.Owner
+            select board.WhyAny(candidate, slot, known)?.Clause(slot.Id)
+                ?? (board.DiskOf(node) >= DiskPace.Stalled ? board.DiskClause(node) : $"{node} is not reachable");
+        return string.Join(", ", others.Distinct()) is { Length: > 0 } why ? why : null;
     }
 
     /// <summary>What would run twice if the unit moved, because another node has it without drcm; null: nothing

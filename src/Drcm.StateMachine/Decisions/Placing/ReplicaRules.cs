@@ -68,6 +68,9 @@ internal class ReplicaRules
     /// <summary>For each unit that leaves the node when it stands by.</summary>
     public virtual IEnumerable<MoveRisks> RisksOfStandby(Placement placement, NodeId node) => [];
 
+    /// <summary>A clause for each writer that cannot serve without these nodes, although it runs on another.</summary>
+    public virtual IEnumerable<string> WhyNeeded(ImmutableArray<NodeId> nodes) => [];
+
     /// <summary>Before a planned move: lets the writers of a unit go to the target of the cause.</summary>
     /// <param name="names">What moves, for the sentence.</param>
     /// <returns>True: the slots have to wait for that.</returns>

@@ -48,7 +48,10 @@ internal static class MoveCommand
     private static MoveRisks[] RisksOf(ClusterState state, RequestMove command, SlotState slot)
     {
         var replicas = ReplicaRules.Of(state, LeaderView.Blind with { Reports = command.Reports });
-        return [.. replicas.RisksOfMove(Topology.Of(state.Definition!).Slots[slot.Id].Unit, command.Target)];
+        var (unit, target) = (Topology.Of(state.Definition!).Slots[slot.Id].Unit, command.Target!.Value);
+        var typed = $"drcm resource move {ShellWords.Quoted(Together(state, slot).Name)} {ShellWords.Quoted(target)}";
+        var ofHost = slot.IsPlacedOn(target) ? [] : Readiness.RisksOfMove(state, unit, target, typed);
+        return [.. ofHost, .. replicas.RisksOfMove(unit, target)];
     }
 
     private static bool IsRequested(ImmutableArray<SlotState> requested, NodeId target, DateTimeOffset? until) =>

@@ -14,68 +14,114 @@ internal static class Standbys
     {
         var until = command.End?.Until;
         var nodes = Find(plan, command.Node);
-        if (new Reboots(plan.State, command.Reports).Refused([.. nodes.Select(node => node.Id)]) is { } noQuorum)
+        if (
+            !command.IsForced
+            && new Reboots(plan.State, command.Reports).Refused([.. nodes.Select(node => node.Id)]) is { } noQuorum
+        )
         {
             plan.Refuse(noQuorum);
             return;
         }
+        if (nodes is [])
+            return;
         // The risks depend on where resources go when all these nodes stand by.
         var trial = new Plan(plan.State);
-        var changed = nodes.Where(node => TrySet(trial, node, until)).ToArray();
-        var view = LeaderView.Blind with { Reports = command.Reports };
-        var risks = changed.SelectMany(node => RisksOf(Placement.Of(trial.State, view), node.Id)).ToArray();
+        var changed = nodes.Where(node => TrySet(trial, node, until, [])).ToArray();
+        var placement = Placement.Of(trial.State, LeaderView.Blind with { Reports = command.Reports });
+        if (changed is [])
+        {
+            RefuseRepeated(plan, placement, nodes);
+            return;
+        }
+        var departures = changed.SelectMany(node => Departure.From(placement, node.Id)).ToArray();
+        var typed = $"drcm node standby {ShellWords.Quoted(command.Node)}";
+        MoveRisks[] risks =
+        [
+            .. departures.SelectMany(departure => RisksOf(placement, departure, typed)),
+            .. changed.SelectMany(node => placement.Board.Replicas.RisksOfStandby(placement, node.Id)),
+        ];
         if (MoveRisks.Refused(risks, command) is { } risky)
         {
             plan.Refuse(risky);
             return;
         }
         foreach (var node in nodes)
-            _ = TrySet(plan, node, until);
+            _ = TrySet(plan, node, until, [.. departures.Where(departure => departure.Running.Owner == node.Id)]);
         plan.NoteRefusals();
         MoveRisks.Warn(risks, plan);
-        foreach (var clause in changed.SelectMany(node => WorseChecks(plan.State, view, node.Id)))
-            plan.Warn(clause);
     }
 
     /// <returns>False: the node has this standby already.</returns>
-    private static bool TrySet(Plan plan, NodeState node, DateTimeOffset? until)
+    private static bool TrySet(Plan plan, NodeState node, DateTimeOffset? until, Departure[] departures)
     {
         if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
         {
-            plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
+            plan.Refuse(RefusalCode.Unchanged, Already(node));
             return false;
         }
+        var effect =
+            departures.All(one => one.Target is not null || one.IsMaintained)
+                ? MaintenanceCommands.AfterStandby(plan.State, node.Id)
+            : departures.Any(one => one.Target is not null) ? "only some of its resources can move"
+            : "none of its resources can move";
         plan.EmitAndAnswer(
             new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
             $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
-                + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id))
+                + Sentences.Unless(plan.State, node.Id, effect)
         );
         return true;
     }
 
-    private static IEnumerable<MoveRisks> RisksOf(Placement placement, NodeId node) =>
-        placement.Board.Replicas.RisksOfStandby(placement, node);
+    private static string Already(NodeState node) => $"{node.Id} stands by already";
 
-    /// <summary>A clause for each unit that goes to a node where a check is not good, as it is on this one.</summary>
-    /// <param name="state">The node stands by in it.</param>
-    private static IEnumerable<string> WorseChecks(ClusterState state, LeaderView view, NodeId node)
+    /// <summary>The code tells a script whether it may reboot the nodes.</summary>
+    private static void RefuseRepeated(Plan plan, Placement placement, NodeState[] nodes)
     {
-        var placement = Placement.Of(state, view);
-        var board = placement.Board;
-        foreach (var slot in state.Slots.Values.Where(s => s.IsPlaced && s.Owner == node))
+        ImmutableArray<NodeId> all = [.. nodes.Select(node => node.Id)];
+        string[] left = [.. all.SelectMany(node => Left(placement, node)), .. placement.Board.Replicas.WhyNeeded(all)];
+        foreach (var why in left)
+            plan.Refuse(RefusalCode.NotEmpty, $"a reboot of {Words.List(all)} is not safe: {why}");
+        foreach (var node in left is [] ? nodes : [])
+            plan.Refuse(RefusalCode.Unchanged, Already(node));
+    }
+
+    /// <summary>A clause for each unit that still needs the node: it runs there, or may have to go back.</summary>
+    private static IEnumerable<string> Left(Placement placement, NodeId node)
+    {
+        var state = placement.State;
+        var placed =
+            from departure in Departure.From(placement, node)
+            where !departure.IsTied
+            select departure.Staying
+                ?? $"{Words.List(departure.Running.Names)} has not left for {departure.Target} yet";
+        var others =
+            from slot in state.NotAtRest
+            let topology = placement.Board.SlotOf(slot.Id)
+            where topology?.Candidates.Length > 1 && !slot.IsPlacedOn(node) && slot.Phase != SlotPhase.Started
+            where slot.Owner == node || PlannedMoves.Open(state, topology!.Unit)?.From == node
+            select slot.Owner == node ? $"{slot.Id} has not stopped there" : $"{slot.Id} does not run elsewhere yet";
+        return placed.Concat(others);
+    }
+
+    private static IEnumerable<MoveRisks> RisksOf(Placement placement, Departure departure, string typed) =>
+        departure switch
         {
-            if (board.SlotOf(slot.Id) is not { Unit.Checks.IsEmpty: false } topology)
-                continue;
-            if (Maintenance.Covers(state, slot.Id) || !Running.IsFirst(state, topology))
-                continue;
-            var running = Running.With(state, topology, slot);
-            if (placement.Refuge(running) is not { } target)
-                continue;
-            var known = board.ChecksOf(board.CandidateOf(topology, node), topology).Select(c => c.Name).ToArray();
-            var worse = board.ChecksOf(board.CandidateOf(topology, target), topology).ExceptBy(known, c => c.Name);
-            foreach (var check in worse)
-                yield return $"clients of {Words.List(running.Names)} may get no answer, because {check.On(target)}";
-        }
+            { Target: { } target } =>
+            [
+                .. Readiness.RisksOfMove(placement.State, departure.Running.Unit, target, typed),
+                new(null, [.. WorseChecks(placement.Board, departure.Running, target)]),
+            ],
+            { IsMaintained: true } => [],
+            _ => [new(null, [departure.Staying!])],
+        };
+
+    /// <summary>A clause for each check that is good on the owner, and not on the target.</summary>
+    private static IEnumerable<string> WorseChecks(Board board, Running running, NodeId target)
+    {
+        var first = running.Slots[0];
+        var known = board.ChecksOf(board.CandidateOf(first, running.Owner), first).Select(check => check.Name);
+        return from check in board.ChecksOf(board.CandidateOf(first, target), first).ExceptBy(known, c => c.Name)
+            select $"clients of {Words.List(running.Names)} may get no answer, because {check.On(target)}";
     }
 
     public static void Activate(Plan plan, Activate command)

@@ -2,6 +2,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
@@ -115,6 +116,8 @@ internal static class CountResourceReports
         if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is not { } known)
             return ": it has left the configuration, and is to be stopped";
         var (threshold, what) = (known.Resource.MigrationThreshold, known.Group?.Name ?? "it");
+        if (PlannedMoves.AtFailure(state, slot) is { } move && move.FailedOn == slot.Owner)
+            return $": {what} goes back to {move.From} if that is possible";
         return known.IsOnlyReported ? $": {what} stays where it is"
             : failures > threshold ? $": {failures} failures, and {threshold} are enough for {what} to move"
             : $": {failures} of {threshold} failures until {what} moves";

@@ -32,6 +32,14 @@ internal static class FinishMoves
                     new MoveExpired(slot.Id),
                     $"{obstacle.Clause(slot.Id)}: the requested move of {slot.Id} is cancelled"
                 );
+            else if (
+                PlannedMoves.Open(plan.State, topology.Unit)?.FailedOn == target
+                && PlannedMoves.Failed(plan.State, topology.Unit) is { } failed
+            )
+                plan.Emit(
+                    new MoveExpired(slot.Id),
+                    $"{Sentences.FailedMove(failed)}: the requested move of {slot.Id} is cancelled"
+                );
             else if (target == slot.Id.Home && slot.IsPlacedOn(target))
                 plan.Emit(new MoveExpired(slot.Id), $"{slot.Id} is at home on {target}: the requested move is done");
         }

@@ -18,7 +18,8 @@ internal static class ResourceReports
             return why;
         if (slot.Phase != SlotPhase.Assigned)
             return $"{e.Slot} is {Words.Of(slot.Phase)}";
-        return SlotChanges.Put(state, slot with { Phase = SlotPhase.Started, ReservedFor = null, Since = context.At });
+        var started = slot with { Phase = SlotPhase.Started, ReservedFor = null, Since = context.At };
+        return PlannedMoves.AfterStart(SlotChanges.Put(state, started), started);
     }
 
     public static Outcome Stopped(ClusterState state, EventContext context, ResourceStopped e) =>
@@ -45,6 +46,7 @@ internal static class ResourceReports
                     ? slot.Failures
                     : slot.Failures.SetItem(owner, (int)Math.Min(total, FailuresMax)),
                 FailuresCounted = e.FailureNumber,
+                Move = e.IsConflict ? slot.Move : PlannedMoves.AtFailure(state, slot),
                 LastFailure = e.Detail,
                 IsInRepair = slot.Phase == SlotPhase.Started && state.Level >= FeatureLevel.Third,
             }

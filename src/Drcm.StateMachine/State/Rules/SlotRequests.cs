@@ -126,6 +126,7 @@ internal static class SlotRequests
             slot with
             {
                 Failures = left,
+                Move = slot.Move?.FailedOn == e.Node ? slot.Move with { FailedOn = null } : slot.Move,
                 LastFailure = left.IsEmpty ? "" : slot.LastFailure,
             }
         );

@@ -60,6 +60,8 @@ internal sealed class SlotVerdicts(
             return (obstacle.Rule, obstacle.Clause(slot.Id));
         if (node == slot.Owner)
             return ("owner", $"{node} may still run it");
+        if (Readiness.Lack(state, node, topology.Unit) is { } lack)
+            return ("unfit", lack.Finding);
         if (Maintenance.Covers(state, slot.Id))
             return ("maintenance", $"{node} could take it; in maintenance nothing moves");
         return slot.Phase switch

@@ -105,7 +105,11 @@ internal sealed class WhatWouldMove(
         var wanted = Companions.Wanted(state, topology.Unit);
         var failback = FailbackVerdict.Of(state, board, topology, slot);
         var others = topology.Candidates.Where(c => board.Id(c) != owner).ToArray();
-        var fit = others.Where(c => board.WhyAny(c, topology, slot) is null).Select(board.Id).ToArray();
+        var fit = others
+            .Where(c => board.WhyAny(c, topology, slot) is null)
+            .Select(board.Id)
+            .Where(node => Readiness.Lack(state, node, topology.Unit) is null)
+            .ToArray();
         var next = Apart.First(state, topology.Unit.Members[0].Id, fit) ?? LastResort(others);
         var (heir, why) = AfterLoss();
         if (heir is not null && heir == next)
@@ -158,7 +162,9 @@ internal sealed class WhatWouldMove(
         if (!result.HasQuorum)
             return (null, "the cluster would have no quorum");
         // A node that runs another instance already has nothing to start.
-        var heir = result.Steps.FirstOrDefault(s => s.Slot == slot.Id && s.Kind == StepKind.Start)?.Node
+        var heir = result
+            .Steps.FirstOrDefault(s => s.Slot == slot.Id && s is { Kind: StepKind.Start, Fails: false })
+            ?.Node
             ?? result.Owners.First(o => o.Slot == slot.Id).After;
         return (heir, result.Outages.FirstOrDefault(o => o.Slot == slot.Id)?.Why ?? "");
     }

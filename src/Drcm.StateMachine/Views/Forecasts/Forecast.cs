@@ -98,7 +98,7 @@ public sealed class Forecast
         // The forecast of a command leaves out what follows hours later, when other requests expire.
         _lastEnd = happens is WhatIf.Commanded ? Ends().Except(wishes).Max(w => w.Until) : DateTimeOffset.MaxValue;
         var isSettled = Settle();
-        return new ForecastResult(
+        var result = new ForecastResult(
             decision?.Notes ?? [],
             decision is { Events.IsEmpty: true } ? decision.Refusals : [],
             [.. _steps.Select(s => s with { At = s.At - began })],
@@ -112,6 +112,7 @@ public sealed class Forecast
             EndsAt = _endedAt - began,
             Warnings = decision?.Warnings ?? [],
         };
+        return LateAddresses.Explained(result, first, _times);
     }
 
     private static ImmutableArray<ForecastOwner> Owners(ClusterState first, ClusterState last) =>

@@ -1,3 +1,4 @@
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Reconciliation;
@@ -25,6 +26,9 @@ internal sealed class ForecastNode : IReconcilerEffects
     private readonly SortedSet<ResourceId> _unstartable = [];
     private readonly SortedSet<ResourceId> _unstoppable;
 
+    /// <summary>Why the node has found that a start would fail.</summary>
+    private readonly ImmutableSortedDictionary<ResourceId, string> _lacks;
+
     /// <param name="report">The newest report of the node.</param>
     /// <param name="rows">The rows by which its resources were started.</param>
     public ForecastNode(
@@ -48,6 +52,11 @@ internal sealed class ForecastNode : IReconcilerEffects
         _unstoppable = [.. owned.Where(s => s.Phase == SlotPhase.Unknown).Select(s => s.Id.Resource)];
         foreach (var slot in report.Slots.Where(s => s is { Phase: RunPhase.Starting, Failures: > 0 }))
             _unstartable.Add(slot.Slot.Resource);
+        _lacks = rows
+            .Keys.Select(resource => (resource, Readiness.Lack(state, report.Node, resource)?.Known.Why))
+            .Where(lack => lack.Why is not null)
+            .ToImmutableSortedDictionary(lack => lack.resource, lack => lack.Why!);
+        _unstartable.UnionWith(_lacks.Keys);
         _reconciler = new Reconciler(
             report.Node,
             report.Incarnation,
@@ -191,10 +200,13 @@ internal sealed class ForecastNode : IReconcilerEffects
         _running.Add(new RunningAction(request, now, ends, took, fails));
     }
 
+    private string WhyFailed(ActionRequest request) =>
+        _lacks.GetValueOrDefault(request.Resource.Id, "as it did before");
+
     private void Tell(TimeSpan now, ActionRequest request, ActionOutcome outcome) =>
         _reconciler.Finish(
             now,
-            new ActionResult(request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as it did before")
+            new ActionResult(request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : WhyFailed(request))
             {
                 IsFault = true,
             },

@@ -33,7 +33,11 @@ public sealed record ForecastStep(
 /// <param name="Ends">Null: it does not start again by itself.</param>
 /// <param name="IsExact">False: it is longer by steps whose time the history does not tell.</param>
 /// <param name="Why">If it does not end: the reason.</param>
-public sealed record ForecastOutage(SlotId Slot, TimeSpan Begins, TimeSpan? Ends, bool IsExact, string Why);
+public sealed record ForecastOutage(SlotId Slot, TimeSpan Begins, TimeSpan? Ends, bool IsExact, string Why)
+{
+    /// <summary>A stop is taken to need all the time that it may have, so the outage may be much shorter.</summary>
+    public bool IsLongest { get; init; }
+}
 
 /// <summary>Where a slot runs before and after what the forecast is about; null: on no node.</summary>
 public sealed record ForecastOwner(SlotId Slot, NodeId? Before, NodeId? After);

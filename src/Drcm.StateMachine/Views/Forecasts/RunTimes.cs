@@ -16,6 +16,16 @@ public sealed record RunTimes(
             ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty
         );
 
+    /// <summary>The resources whose time in <see cref="Stops"/> is the limit of the stop.</summary>
+    public ImmutableSortedSet<ResourceId> AtLimit { get; private init; } = [];
+
+    public RunTimes WithStopLimit(ResourceId resource, TimeSpan limit) =>
+        this with
+        {
+            Stops = Stops.SetItem(resource, limit),
+            AtLimit = AtLimit.Add(resource),
+        };
+
     /// <summary>The time of a step; null: not known.</summary>
     public TimeSpan? Of(ResourceId resource, StepKind kind) =>
         (kind == StepKind.Start ? Starts : Stops).TryGetValue(resource, out var time) ? time : null;

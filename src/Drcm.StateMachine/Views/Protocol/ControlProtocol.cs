@@ -29,6 +29,8 @@ public static partial class ControlProtocol
 
     public const string Networks = "networks";
 
+    public const string TargetCheck = "target_check";
+
     public const string Timing = "timing";
 
     public const string VersionCommand = "version";

@@ -61,7 +61,10 @@ public sealed record ForecastAnswer(
                     (o.Ends - o.Begins)?.TotalMilliseconds,
                     o.IsExact,
                     o.Why
-                )),
+                )
+                {
+                    IsLongest = o.IsLongest,
+                }),
             ],
             [.. result.Owners.Select(o => new ForecastOwnerLine(o.Slot.ToString(), o.Before?.Value, o.After?.Value))],
             result.HasQuorum,
@@ -95,7 +98,12 @@ public sealed record ForecastStepLine(
 /// <param name="LastsMs">Null: the slot does not start again by itself.</param>
 /// <param name="IsExact">False: some step has no history, so its time is not included.</param>
 /// <param name="Why">Why it does not start again; empty: it does.</param>
-public sealed record ForecastOutageLine(string Slot, double BeginsMs, double? LastsMs, bool IsExact, string Why);
+public sealed record ForecastOutageLine(string Slot, double BeginsMs, double? LastsMs, bool IsExact, string Why)
+{
+    /// <inheritdoc cref="ForecastOutage.IsLongest"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLongest { get; init; }
+}
 
 /// <param name="Before">Null: it runs nowhere.</param>
 public sealed record ForecastOwnerLine(string Slot, string? Before, string? After);

@@ -37,7 +37,7 @@ internal static class Commands
             {
                 Job = new($"upgrade on {node}", new(node), run.Cluster.State.Nodes[new(node)].Incarnation),
             },
-            ["standby", var node] => new SetStandby(new(node)),
+            ["standby", var node] => Completion.Of(new SetStandby(new(node)), run.Cluster.State, run.Cluster.View()),
             ["activate", var node] => new Activate(new(node)),
             ["move", var slot] => new RequestMove(run.Slot(slot), null),
             ["move", var slot, var node] => new RequestMove(run.Slot(slot), new(node)),
@@ -112,6 +112,7 @@ internal static class Commands
                 int.Parse(attempts, CultureInfo.InvariantCulture),
                 string.Join(' ', why)
             ),
+            [.. var command, "--force"] => (MovingCommand)Parse(run, command) with { IsForced = true },
             [.. var command, "--with-reports"] => Completion.Of(
                 Parse(run, command),
                 run.Cluster.State,

@@ -34,6 +34,7 @@ public sealed class RequestBytesTests
         (new StatusRequest(), "status"),
         (new PingRequest(), "ping"),
         (new NetworksRequest(), "networks"),
+        (new TargetCheckRequest(), "target_check"),
         (new TimingRequest(Now), "timing since=NOW"),
         (new LogsRequest(["ip:a"], "n1", Now, 20), "logs last=20 since=NOW node='n1' words=['ip:a']"),
         (new VersionRequest(), "version"),

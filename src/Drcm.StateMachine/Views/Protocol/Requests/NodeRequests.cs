@@ -5,8 +5,13 @@ namespace Drcm.StateMachine.Views.Protocol.Requests;
 /// <summary>A request to move all resources away from a node.</summary>
 /// <param name="AcceptsGap">Also if that may leave a gap in the WAL archive of a database.</param>
 /// <param name="AcceptsLoss">Also if the next owner has an old copy of a directory.</param>
-public sealed record NodeStandbyRequest(string? Node, bool AcceptsGap = false, bool AcceptsLoss = false)
-    : ExpiringRequest(ControlProtocol.NodeStandby);
+/// <param name="IsForced">Also if an outage is known beforehand.</param>
+public sealed record NodeStandbyRequest(
+    string? Node,
+    bool AcceptsGap = false,
+    bool AcceptsLoss = false,
+    bool IsForced = false
+) : ExpiringRequest(ControlProtocol.NodeStandby);
 
 /// <summary>A request to end the standby of a node.</summary>
 public sealed record NodeActivateRequest(string? Node) : ControlRequest(ControlProtocol.NodeActivate);

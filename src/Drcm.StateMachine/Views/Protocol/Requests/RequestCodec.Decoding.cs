@@ -41,6 +41,7 @@ public static partial class RequestCodec
             ControlProtocol.Status => new StatusRequest(),
             ControlProtocol.Ping => new PingRequest(),
             ControlProtocol.Networks => new NetworksRequest(),
+            ControlProtocol.TargetCheck => new TargetCheckRequest(),
             ControlProtocol.VersionCommand => new VersionRequest(),
             ControlProtocol.State => new StateRequest(),
             ControlProtocol.Events => new EventsRequest(
@@ -89,7 +90,12 @@ public static partial class RequestCodec
     private static ControlRequest? DecodeNode(WireRequest wire) =>
         wire.Command switch
         {
-            ControlProtocol.NodeStandby => new NodeStandbyRequest(wire.Node, wire.AcceptsGap, wire.AcceptsLoss),
+            ControlProtocol.NodeStandby => new NodeStandbyRequest(
+                wire.Node,
+                wire.AcceptsGap,
+                wire.AcceptsLoss,
+                wire.IsForced
+            ),
             ControlProtocol.NodeActivate => new NodeActivateRequest(wire.Node),
             ControlProtocol.ConfirmDown => new ConfirmDownRequest(wire.Node, wire.Reason),
             ControlProtocol.NodeInvite => new NodeInviteRequest(wire.At, wire.Until),
@@ -107,7 +113,8 @@ public static partial class RequestCodec
                 wire.Resource,
                 wire.Node,
                 wire.AcceptsGap,
-                wire.AcceptsLoss
+                wire.AcceptsLoss,
+                wire.IsForced
             ),
             ControlProtocol.ResourceClear => new ResourceClearRequest(wire.Resource),
             ControlProtocol.ResourceStop => new ResourceStopRequest(wire.Resource),

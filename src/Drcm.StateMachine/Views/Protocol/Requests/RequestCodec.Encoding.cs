@@ -68,7 +68,13 @@ public static partial class RequestCodec
     private static WireRequest? EncodeNode(ControlRequest request, WireRequest wire) =>
         request switch
         {
-            NodeStandbyRequest r => wire with { Node = r.Node, AcceptsGap = r.AcceptsGap, AcceptsLoss = r.AcceptsLoss },
+            NodeStandbyRequest r => wire with
+            {
+                Node = r.Node,
+                AcceptsGap = r.AcceptsGap,
+                AcceptsLoss = r.AcceptsLoss,
+                IsForced = r.IsForced,
+            },
             NodeActivateRequest r => wire with { Node = r.Node },
             ConfirmDownRequest r => wire with { Node = r.Node, Reason = r.Reason },
             NodeInviteRequest r => wire with { At = r.SentAt, Until = r.Until },
@@ -92,6 +98,7 @@ public static partial class RequestCodec
                 Node = r.Target,
                 AcceptsGap = r.AcceptsGap,
                 AcceptsLoss = r.AcceptsLoss,
+                IsForced = r.IsForced,
             },
             ResourceClearRequest r => wire with { Resource = r.Resource },
             ResourceStopRequest r => wire with { Resource = r.Resource },

@@ -19,11 +19,13 @@ public abstract record FailedStopRequest(string Command, string? Resource, strin
 /// <param name="Target">The new owner; null cancels an earlier move.</param>
 /// <param name="AcceptsGap">Also if that may leave a gap in the WAL archive of a database.</param>
 /// <param name="AcceptsLoss">Also if the next owner has an old copy of a directory.</param>
+/// <param name="IsForced">Also if an outage is known beforehand.</param>
 public sealed record ResourceMoveRequest(
     string? Resource,
     string? Target = null,
     bool AcceptsGap = false,
-    bool AcceptsLoss = false
+    bool AcceptsLoss = false,
+    bool IsForced = false
 ) : ExpiringRequest(ControlProtocol.ResourceMove), IResourceRequest;
 
 /// <summary>A request to forget the failures of a slot or group.</summary>

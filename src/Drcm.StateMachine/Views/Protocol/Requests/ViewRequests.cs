@@ -11,6 +11,9 @@ public sealed record PingRequest() : ControlRequest(ControlProtocol.Ping);
 /// <summary>A request for the permanent addresses of all nodes that can be reached.</summary>
 public sealed record NetworksRequest() : ControlRequest(ControlProtocol.Networks);
 
+/// <summary>A request that all nodes check now which resources they could start.</summary>
+public sealed record TargetCheckRequest() : ControlRequest(ControlProtocol.TargetCheck);
+
 /// <summary>A request for the measured pauses, and the timing that suits them.</summary>
 /// <param name="Since">Earlier pauses are left out.</param>
 public sealed record TimingRequest(DateTimeOffset? Since = null) : ControlRequest(ControlProtocol.Timing);
