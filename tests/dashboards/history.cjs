@@ -1,4 +1,4 @@
-// A made-up history of four clusters, for what real daemons cannot show in a test: long ranges, 500 resources, DRBD.
+// A made-up history of some clusters, for what real daemons cannot show in a test: long ranges, 500 resources, DRBD.
 const scrape = 60;
 const scrapes = 60;
 const start = Date.UTC(2026, 0, 1) / 1000;
@@ -60,6 +60,34 @@ function split(add, instance) {
   if (instance === 'n2') add('drcm_sync_complete_age_seconds', { replication: 'www', to: 'n3' }, change(null, 7));
 }
 
+/** The owner n1 is dead. n2 has taken over, and pushes to n3. */
+function bereft(add) {
+  daemon(add, 0);
+  for (const node of nodes)
+    add('drcm_directory_copy_current', { replication: 'www', node }, node === 'n1' ? change(1, 0) : 1);
+  add('drcm_directory_copy_age_seconds', { replication: 'www', node: 'n3' }, 4);
+  add('ALERTS', { alertname: 'DrcmTakeover', alertstate: 'firing', severity: 'info' }, change(null, 1));
+}
+
+/** The owner n1 is cut off, and n2 has no node to push to. */
+function lonely(add, instance) {
+  daemon(add, change(1, instance === 'n1' ? -1 : 0));
+  if (instance === 'n1') add('drcm_sync_complete_age_seconds', { replication: 'www', to: 'n2' }, change(5, 900));
+  add('ALERTS', { alertname: 'DrcmTakeover', alertstate: 'firing', severity: 'info' }, change(null, 1));
+  add('ALERTS', { alertname: 'DrcmNodeDown', alertstate: 'firing', severity: 'warning' }, change(null, 1));
+}
+
+/** The quorum ends just before the last scrape. */
+function lost(add) {
+  const slot = { slot: 'ip:web@n1', kind: 'ip' };
+  const untilThen = (value, then = null) => (i) => (i < scrapes ? value : then);
+  daemon(add, untilThen(1, -1));
+  add('drcm_node_state', { node: 'n1' }, untilThen(4));
+  add('drcm_slot_state', slot, untilThen(3));
+  add('drcm_slot_outage_seconds_total', slot, 0);
+  add('drcm_directory_copy_current', { replication: 'www', node: 'n1' }, untilThen(1));
+}
+
 /** The last scrape falls into an election. */
 function electing(add) {
   daemon(add, 1, (i) => Number(i < scrapes));
@@ -85,6 +113,9 @@ function openMetrics() {
   };
   large(adder('large', 'n2'));
   for (const node of nodes) split(adder('split', node), node);
+  for (const node of ['n1', 'n2']) lonely(adder('lonely', node), node);
+  bereft(adder('bereft', 'n2'));
+  lost(adder('lost', 'n1'));
   electing(adder('electing', 'n1'));
   adder('off', 'n1')('up', {}, 0);
   return `${lines.join('\n')}\n# EOF\n`;

@@ -54,9 +54,27 @@ const cases = {
     assert.deepEqual(rows(await see('Databases', 'split')), ['shop|yes|n2|0']);
     assert.deepEqual(rows(await see('Backups', 'split')), ['shop|none known|none known']);
     assert.deepEqual(rows(await see('Disks', 'split')), ['r0|1|no']);
-    assert.deepEqual(rows(await see('Directories', 'split')), ['www|n2|n3|7 s']);
+    assert.deepEqual(rows(await see('Directories', 'split')), ['www|n3|7 s']);
     // 3 s of an hour.
     assert.deepEqual(rows(await see('Availability', 'split')), ['99.917%']);
+  },
+
+  async 'directories are shown as the nodes with a quorum know them'(see) {
+    assert.deepEqual(rows(await see('Directories', 'bereft')), ['www|n1|no|', 'www|n2|yes|', 'www|n3|yes|4 s']);
+    assert.deepEqual(await see('Directories', 'lonely'), {});
+    assert.deepEqual(rows(await see('Directories', 'lost')), ['www|n1|unknown']);
+  },
+
+  async 'the tile of alerts has the worst severity'(see) {
+    const shown = await Promise.all(['bereft', 'lonely', 'large'].map((cluster) => see('Alerts', cluster)));
+    assert.deepEqual(shown.map(({ Value: [{ text, colour }] }) => [text, colour]),
+      [['info', colour('blue')], ['warning', colour('orange')], ['critical', colour('red')]]);
+  },
+
+  async 'a loss of the quorum shows with its first scrape'(see) {
+    assert.deepEqual((await see('Availability', 'lost')).Value, [{ text: 'unknown', colour: colour('purple') }]);
+    assert.deepEqual(bars((await see('Resources over time', 'lost'))['ip:web@n1']), ['at home', 'unknown']);
+    assert.deepEqual(bars((await see('Nodes over time', 'lost')).n1), ['up', 'unknown']);
   },
 
   async 'only a cluster with sites has a column for them'(see) {
@@ -65,7 +83,8 @@ const cases = {
   },
 
   async 'each cluster has a row, the worst first'(see) {
-    assert.deepEqual(rows(await see('Clusters'), ['Cluster', 'Health', 'Nodes down', 'Resources down']),
+    const all = rows(await see('Clusters'), ['Cluster', 'Health', 'Nodes down', 'Resources down']);
+    assert.deepEqual(all.filter((row) => /^(off|large|split|electing)/.test(row)),
       ['off|NO ANSWER|unknown|unknown', 'large|CRITICAL|0|1', 'split|DEGRADED|1|0', 'electing|unknown|0|0']);
   },
 };

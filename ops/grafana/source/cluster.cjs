@@ -38,8 +38,9 @@ const tiles = [
   tile('Maintenance', 'Resources in maintenance do not fail over. "partly": only some nodes, groups or resources.',
     q.maintenance, look.maintenance),
   tile('Availability', 'That of the worst resource in the chosen range. Times in which it was stopped on purpose,'
-    + ' or in which no node answered Prometheus, are left out.', q.availability, look.availability),
-  tile('Alerts', 'Alerts of drcm\'s Prometheus rules that fire now.', q.alerts, look.alerts),
+    + ' or in which no node answered Prometheus, are left out. Unknown without a quorum.',
+    q.availability, look.availability),
+  tile('Alerts', 'The worst severity among the alerts of drcm\'s Prometheus rules that fire now.', q.alerts, look.alerts),
 ];
 
 const tables = [
@@ -78,11 +79,12 @@ const tables = [
 const timelines = [
   timeline('Resources over time', `The ${rowsMax} chosen resources with the longest outages. Each step shows its worst`
     + ' state, so a short outage looks longer than it was.', [12, 14], '{{slot}}',
-  ofMostTroubled(`0 * (${q.downShare} > 0) or ${q.slotState(worst)} or ${q.unknownSlots}`), look.slot),
+  ofMostTroubled(`0 * (${q.downShare} > 0) or ${q.unseenSlots} or ${q.slotState(worst)} or ${q.unknownSlots}`),
+  look.slot),
   timeline('Health over time', 'Each step shows its worst state. A loss of the quorum is critical.', [12, 6],
     '{{cluster}}', `max_over_time((${q.plainHealth})[$__rate_interval:])`, look.health),
   timeline('Nodes over time', 'Each step shows its worst state.', [12, 6], '{{node}}',
-    `${q.nodeState(worst)} or ${q.unknownNodes}`, look.node),
+    `${q.unknownNodes} or ${q.nodeState(worst)}`, look.node),
 ];
 
 const rise = (name, by, span = '$__rate_interval') => `round(max by (${by}) (increase(${drcm(name)}[${span}])))`;
@@ -95,8 +97,8 @@ const failovers = [
   tile('Failovers', 'In the chosen range. One dead host is one failover, whatever it ran.',
     `sum(${rise('failovers_total', 'node', '$__range')}) or vector(-1)`,
     { ...look.words(look.unknown), ...look.colours('green', [1, 'orange']) }, [3, 8]),
-  table('Last failover of each node', 'The duration runs from the fault until the last resource ran again. For a dead'
-    + ' node, it begins at its last keep-alive.', [13, 8], { field: 'When', desc: true }, [
+  table('Last failover of each node', 'The duration ends when the last resource ran again. It includes the time'
+    + ' to detect a dead node or a hanging database. For other faults, it begins with the decision to move.', [13, 8], { field: 'When', desc: true }, [
     { name: 'Failed node', label: 'node' },
     { name: 'When', expr: `1000 * max by (node, cause) (${newest})`, look: { unit: 'dateTimeAsIso' } },
     { name: 'Cause', label: 'cause' },

@@ -25,8 +25,13 @@ module.exports = {
   down: { ...words(unknown), ...colours('green', [1, 'red']) },
   lastFailover: { ...words([0, 'none seen', 'green'], unknown), ...colours('blue'), unit: 'dateTimeFromNow' },
   maintenance: words([0, 'off', 'green'], [1, 'partly', 'orange'], [2, 'ON', 'orange'], unknown),
-  availability: { ...colours('red', [0.99, 'orange'], [0.999, 'green']), unit: 'percentunit', decimals: 3 },
-  alerts: { ...words([-1, 'no rules', 'purple']), ...colours('green', [1, 'orange']) },
+  availability: {
+    ...words(unknown), ...colours('red', [0.99, 'orange'], [0.999, 'green']), unit: 'percentunit', decimals: 3,
+  },
+  alerts: {
+    ...words([1, 'info', 'blue'], [2, 'warning', 'orange'], [3, 'critical', 'red'], [-1, 'no rules', 'purple']),
+    ...colours('green'),
+  },
   node: words([0, 'down', 'red'], [1, 'not up yet', 'orange'], [2, 'standby', 'yellow'], [3, 'maintenance', 'blue'],
     [4, 'up', 'green'], unknown),
   slot: words([0, 'down', 'red'], [1, 'moving', 'orange'], [2, 'on a backup node', 'yellow'], [3, 'at home', 'green'],

@@ -40,7 +40,11 @@ module.exports = (scope) => {
   const stopped = `(max_over_time(${drcm('slot_state')}[$__rate_interval]) == 4`
     + ` or (${drcm('slot_failures')} unless ${drcm('slot_started')}))`;
   const downShare = `(${outageShare} unless on (cluster, slot) ${stopped})`;
-  const slotAvailability = `clamp_min(1 - avg_over_time(${downShare}[$__range:$__interval]), 0)`;
+
+  // The counters add an outage without a quorum only when the quorum returns. Until then, any figure would be too high.
+  const unknownSlots = constant(-1, drcm('slot_outage_seconds_total'), 'cluster, slot');
+  const unseenSlots = `(${unknownSlots} unless on (cluster) ${informed})`;
+  const slotAvailability = `${unseenSlots} or clamp_min(1 - avg_over_time(${downShare}[$__range:$__interval]), 0)`;
 
   // A node that only lacks its link to the leader calls the cluster critical. Nodes with a quorum come first.
   const healthOf = (nodes) => `max by (cluster) (${drcm('health')} and on (cluster, instance) ${nodes})`;
@@ -48,12 +52,13 @@ module.exports = (scope) => {
   const silent = constant(3, `${targets} unless on (cluster) ${drcm('quorum')}`);
   const uninformed = constant(2, `${drcm('quorum')} unless on (cluster) ${informed}`);
   const mayFail = `(${drcm('voters_may_fail')} or ${drcm('quorum_margin')})`;
-  const firing = metric('ALERTS', 'alertstate="firing"', 'alertname=~"Drcm.*"');
+  const firingWith = (...matchers) => metric('ALERTS', 'alertstate="firing"', 'alertname=~"Drcm.*"', ...matchers);
+  const firing = firingWith();
 
   return {
     metric, drcm, current, known, constant, targets, asNode, nodeState, slotState, downShare, slotAvailability, firing,
     unknownNodes: constant(-1, `${asNode(targets)} unless on (cluster) ${informed}`, 'cluster, node'),
-    unknownSlots: constant(-1, drcm('slot_outage_seconds_total'), 'cluster, slot'),
+    unknownSlots, unseenSlots,
     plainHealth: orUnknown(`${silent} or ${uninformed} or ${reportedHealth}`),
     health: orUnknown([
       silent, uninformed, `${reportedHealth} > 0`, constant(-2, `${known('cluster_stopped')} == 1`), reportedHealth,
@@ -68,7 +73,9 @@ module.exports = (scope) => {
       `max by (cluster) ${current(`2 * ${drcm('maintenance')} > 0 or sgn(${drcm('maintenance_parts')})`)}`),
     availability: `min by (cluster) (${slotAvailability})`,
     // The recorded series proves that Prometheus has the rules.
-    alerts: orUnknown(
-      `count by (cluster) (${firing}) or ${constant(0, metric('cluster_cause:drcm_takeovers:increase1h'))}`),
+    alerts: orUnknown([
+      constant(3, firingWith('severity="critical"')), constant(2, firingWith('severity!="info"')), constant(1, firing),
+      constant(0, metric('cluster_cause:drcm_takeovers:increase1h')),
+    ].join(' or ')),
   };
 };

@@ -71,30 +71,34 @@ function disks(q) {
   ];
 }
 
-function directories({ drcm, known, current }) {
-  // A former owner still reports its last push, so only the node with the newest one counts.
-  const ages = drcm('sync_complete_age_seconds');
-  const age = `min by (replication, instance, to) (${ages}`
-    + ` and on (replication, instance) bottomk by (replication) (1, ${ages}))`;
+function directories(q) {
+  const { drcm, known, current } = q;
+  const copies = `min by (replication, node) ${known('directory_copy_current')}`;
+  // Nodes below feature level 6 report only their own pushes. A former owner still has its last one.
+  const pushes = known('sync_complete_age_seconds');
+  const newest = `${pushes} and on (replication, instance) bottomk by (replication) (1, ${pushes})`;
+  const age = `max by (replication, node) ${known('directory_copy_age_seconds')} or (min by (replication, node)`
+    + ` (label_replace(${newest}, "node", "$1", "to", "(.*)")) unless on (replication) ${copies})`;
   return [
-    table('Directories', 'A failover loses the changes since the last complete push. A node that has received none'
-      + ' since the sender\'s daemon started is missing here.', [8, 8], { field: 'Age', desc: true }, [
+    table('Directories', 'A row for each copy. The owner\'s has no age. A takeover loses the changes within the age of'
+      + ' the new owner\'s copy.', [12, 8], { field: 'Current' }, [
       { name: 'Directory', label: 'replication' },
-      { name: 'From', label: 'instance' },
-      { name: 'To', label: 'to' },
+      { name: 'Node', label: 'node' },
+      {
+        name: 'Current', look: look.wanted,
+        expr: `${copies} ${orUnknown(q, 'directory_copy_current', 'replication, node')}`,
+      },
       { name: 'Age', expr: age, look: { unit: 's' } },
     ]),
-    graph('Age of the copies', 'Time since the last complete push.', 's', { '{{replication}} on {{to}}': age }),
+    timeline('Directory copies current', 'A copy is current if its node is the owner, or receives the pushes.',
+      [12, 8], '{{replication}} on {{node}}',
+      `min by (replication, node) ${current(`min_over_time(${drcm('directory_copy_current')}[$__rate_interval])`)}`,
+      look.wanted),
+    graph('Age of the copies', 'The changes that a takeover would lose.', 's', { '{{replication}} on {{node}}': age }),
     dots('Failed pushes', 'Pushes that failed or were refused, since the daemons started.', 'none', {
       '{{replication}}: {{outcome}}':
         `sum by (replication, outcome) (${drcm('sync_pushes_total', 'outcome=~"failed|refused"')})`,
     }),
-    timeline('Directory copies current', 'A copy is current if its node is the owner, or receives the pushes.',
-      [16, 8], '{{replication}} on {{node}}',
-      `min by (replication, node) ${current(`min_over_time(${drcm('directory_copy_current')}[$__rate_interval])`)}`,
-      look.wanted),
-    graph('Changes that a takeover would lose', 'Age of each copy, as its own node reports it.', 's',
-      { '{{replication}} on {{node}}': `max by (replication, node) ${known('directory_copy_age_seconds')}` }),
   ];
 }
 
