@@ -429,7 +429,7 @@ internal sealed class NodeGauges : IDisposable
         Gauges("drcm_last_failover_timestamp", "s", "Time of the newest failover away from the node, since 1970.", _ =>
             Newest(failover => failover.At.ToUnixTimeMilliseconds() / 1000.0)
         );
-        Gauges("drcm_last_failover_duration", "s", "Time from that fault until the last resource ran again.", _ =>
+        Gauges("drcm_last_failover_duration", "s", "Time from that fault, or its report, until all ran again.", _ =>
             Newest(failover => Math.Round(failover.Duration.TotalSeconds, 3))
         );
 

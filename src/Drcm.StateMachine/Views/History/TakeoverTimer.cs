@@ -14,7 +14,7 @@ public sealed class TakeoverTimer
     /// <summary>Has at most one entry for each slot of the state.</summary>
     private readonly Dictionary<SlotId, Loss> _losses = [];
 
-    /// <summary>The databases whose newest takeover nobody had ordered, with its beginning.</summary>
+    /// <summary>The databases whose newest takeover nobody had ordered, with the beginning of the fault.</summary>
     private readonly Dictionary<string, TimeSpan> _failedPrimaries = new(StringComparer.Ordinal);
     private ClusterState _before = ClusterState.Empty;
 
@@ -45,7 +45,8 @@ public sealed class TakeoverTimer
                 continue;
             switch (applied.Event.Event)
             {
-                case NodeDown { Delay.Ticks: > 0 } e:
+                // An expiry takes D, also if keep-alives still arrive here, as over a one-way link.
+                case NodeDown e when e.Delay.Ticks > 0 || heardAgo(e.Node) < state.Definition!.Timing.DeadAfter:
                     Lose(e.Node, AuditCause.Death, now - e.Delay - state.Definition!.Timing.DeadAfter);
                     break;
                 case NodeDown e:
@@ -65,7 +66,7 @@ public sealed class TakeoverTimer
                     ForgetKept(state, e.Node);
                     break;
                 case DatabaseTakeoverBegun e when _before.Databases.GetValueOrDefault(e.Database)?.Move is null:
-                    _failedPrimaries[e.Database] = now;
+                    _failedPrimaries[e.Database] = now - e.Delay;
                     break;
                 case DatabaseMoveOrdered e:
                     _failedPrimaries.Remove(e.Database);

@@ -1,4 +1,5 @@
 using Drcm.Property.Tests.Decisions.Scenarios;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 using Xunit;
@@ -43,7 +44,26 @@ public sealed class FailoverCounterTests
         Assert.Equal(durations.Max(), Assert.Single(counter.Newest).Value.Duration);
     }
 
-    private static (FailoverCounter Counter, List<Move> Moves) Play(string story)
+    [Fact]
+    public void Add_DeadNodeIsStillHeard_IncludesTheTimeOfItsExpiry() =>
+        Assert.Equal(Duration(Plain + Death), Duration(Plain + Death, heardAgo: 0));
+
+    [Fact]
+    public void Add_PrimaryHung_IncludesTheHang()
+    {
+        const string Story = $"{Database}hang shop on n1|run";
+
+        Assert.Equal(TimeSpan.FromSeconds(5), Duration(Story, hungFor: 6) - Duration(Story, hungFor: 1));
+    }
+
+    private static TimeSpan Duration(string story, double heardAgo = 1.5, int hungFor = 0) =>
+        Assert.Single(Play(story, heardAgo, hungFor).Counter.Newest).Value.Duration;
+
+    private static (FailoverCounter Counter, List<Move> Moves) Play(
+        string story,
+        double heardAgo = 1.5,
+        int hungFor = 0
+    )
     {
         var run = new StoryRun();
         foreach (var line in story.Split('|', StringSplitOptions.RemoveEmptyEntries))
@@ -54,7 +74,15 @@ public sealed class FailoverCounterTests
         {
             var (applied, now) = (Transition.Apply(state, index, batch), TimeSpan.FromSeconds(index.Value));
             state = applied.State;
-            foreach (var move in timer.Applied(now, state, applied.Events, _ => TimeSpan.FromSeconds(1.5)))
+            var events = applied.Events.Select(e =>
+                e.Event.Event is DatabaseTakeoverBegun begun
+                    ? e with
+                    {
+                        Event = e.Event with { Event = begun with { Delay = TimeSpan.FromSeconds(hungFor) } },
+                    }
+                    : e
+            );
+            foreach (var move in timer.Applied(now, state, [.. events], _ => TimeSpan.FromSeconds(heardAgo)))
             {
                 counter.Add(now, move);
                 moves.Add(move);
