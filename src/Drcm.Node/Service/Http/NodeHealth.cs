@@ -24,6 +24,10 @@ internal sealed record NodeHealth(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Told>? Causes { get; init; }
 
+    /// <summary>The first lines of the status page; null: there are only <see cref="Reasons"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Headline? Headline { get; init; }
+
     public static NodeHealth Hung { get; } =
         new(
             "",
@@ -36,11 +40,12 @@ internal sealed record NodeHealth(
     /// a restart would not help it.</summary>
     public static NodeHealth Alive(ClusterStatus status)
     {
-        var health = Health.Of(status);
+        var (health, briefs) = (Health.Of(status), Briefing.Of(status));
         var (names, commands) = (ShortNames.Of(status), new RemedyCommands(status));
         return new(status.Cluster.Node, status.Trouble is null, StatusReport.Word(health.Level), [.. health.Sentences])
         {
-            Causes = [.. Briefing.Of(status).Select(Tell)],
+            Causes = [.. briefs.Select(Tell)],
+            Headline = Headline.Of(health, briefs[0]),
         };
 
         // The first brief is in the banner even if it only says that the cluster is healthy.

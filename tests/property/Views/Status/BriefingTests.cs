@@ -241,6 +241,7 @@ public sealed class BriefingTests
     [InlineData("run [drcm resource clear web --stopped --on n2]; [drcm resource move db n1] brings it home")]
     [InlineData("[drcm maintenance off] ends it. [drcm maintenance off web] ends that")]
     [InlineData("switch n1 off, run [drcm node confirm-down n1] on n2. Or: [drcm cluster recover].")]
+    [InlineData("[drcm ping] shows which ones are missing. If they are lost: [drcm cluster recover --dry-run].")]
     [InlineData("[drcm postgres accept-loss db n2]. [drcm alerts silence web off] ends that")]
     [InlineData(@"run [drcm aside remove n1 '/srv/Tom'\''s files. Old'].")]
     [InlineData("'[drcm config diff]' there shows how. '[drcm config apply FILE]' brings it into force")]

@@ -13,6 +13,9 @@ public sealed record Brief(HealthLevel Severity, string Cause, ImmutableArray<st
 
     /// <summary>True for a note that never changes. It is shown only on request.</summary>
     public bool IsPermanent { get; init; }
+
+    /// <summary>The finding that <see cref="Cause"/> tells; null for the stop of the cluster.</summary>
+    internal Finding? Root { get; init; }
 }
 
 /// <summary>The findings as people read them: each cause first, and what follows from it below. Programs get the
@@ -65,6 +68,7 @@ public static class Briefing
                 )
                 {
                     IsPermanent = all.Key.IsPermanent,
+                    Root = all.Key,
                 };
 
         Finding RootOf(Finding finding) =>
@@ -114,6 +118,7 @@ public static class Briefing
                 {
                     IsOnTop = finding.Severity > HealthLevel.Good || IsStop(finding),
                     IsPermanent = finding.IsPermanent,
+                    Root = finding,
                 }),
         ];
 

@@ -209,8 +209,10 @@ internal static class ClusterFindings
     private static string WayToQuorum(ClusterStatus status) =>
         status.Refused.Where(r => r.Node is not null).MinBy(r => r.Node, StringComparer.Ordinal) is { } peer
             ? $"{peer.Node} runs, but there is no connection: {peer.Reason}"
-            : "bring nodes or links back"
-                + (status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover" : "");
+            : "bring nodes or links back; drcm ping shows which ones are missing"
+                + (
+                    status.LogWaiting is null ? ". If most hosts are lost for good: drcm cluster recover --dry-run" : ""
+                );
 
     private static string EndOfSolo(ClusterStatus status, string alone) =>
         status.Cluster.FeatureLevel >= FeatureLevel.Fifth

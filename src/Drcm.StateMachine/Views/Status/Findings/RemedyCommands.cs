@@ -24,7 +24,7 @@ public sealed partial class RemedyCommands(ClusterStatus status)
 
     /// <summary>Matches the fixed words of a command, and captures the words up to the end of its clause.</summary>
     [GeneratedRegex(
-        @"\b(drcm (why|status|timing|report|logs|audit|simulate"
+        @"\b(drcm (why|status|ping|timing|report|logs|audit|simulate"
             + "|(alerts|aside|auth|cluster|config|drbd|events|maintenance|node|postgres|resource|sync) [a-z-]+)"
             + @"|drbdadm [a-z-]+|umount(?= ['/])|systemctl [a-z-]+( --now)? [\w@:.-]*\w)\b"
             + @"(?=( (?<word>'[^']*'(\\''[^']*')*|[\w@%+=:,./-]*[\w/-]))*)",

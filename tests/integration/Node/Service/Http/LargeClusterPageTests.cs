@@ -123,7 +123,10 @@ public sealed class LargeClusterPageTests
         Assert.StartsWith(
             $"db does not run, because it fails on n1: {Why}. drcm why db says more.|app does not run without db.|"
                 + "Perhaps because of that, check:ready is bad on n2",
-            await page.EvaluateAsync("[...$('health').children].map(p => p.textContent).join('|')", Ended),
+            await page.EvaluateAsync(
+                "[...$('health').querySelectorAll('details p')].map(p => p.textContent).join('|')",
+                Ended
+            ),
             StringComparison.Ordinal
         );
         Assert.Matches(
@@ -192,7 +195,10 @@ public sealed class LargeClusterPageTests
         Assert.DoesNotMatch("CAP_IPC_LOCK|changed its owner", banner);
         Assert.Equal(
             "group:g1 changed its owner 6 times within an hour.|1 permanent note",
-            await page.EvaluateAsync("$('notes').textContent + '|' + $('permanent').innerText.trim()", Ended)
+            await page.EvaluateAsync(
+                "$('notes').querySelector('p').textContent + '|' + $('permanent').innerText.trim()",
+                Ended
+            )
         );
     }
 
