@@ -10,7 +10,12 @@ namespace Drcm.Node.Service.Control;
 /// Called from any thread, also many at once.</summary>
 internal interface INodeView
 {
+    /// <summary>What this node knows by itself.</summary>
     Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken);
+
+    /// <summary>The status for people and monitoring: with what the leader knows of the nodes that this one does not
+    /// hear.</summary>
+    Task<ClusterStatus> SharedStatusAsync(CancellationToken cancellationToken) => StatusAsync(cancellationToken);
 
     /// <summary>The state of the cluster, without secrets.</summary>
     Task<StateFile> StateAsync(CancellationToken cancellationToken);

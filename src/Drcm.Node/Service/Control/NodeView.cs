@@ -47,6 +47,9 @@ internal sealed class NodeView(
     public async Task<ClusterStatus> StatusAsync(CancellationToken cancellationToken) =>
         StatusOf(await loop.AskAsync((core, now) => core.SnapshotAt(now)).WaitAsync(cancellationToken));
 
+    public async Task<ClusterStatus> SharedStatusAsync(CancellationToken cancellationToken) =>
+        await LeaderStatus.AddToAsync(await StatusAsync(cancellationToken), log.Requests, cancellationToken);
+
     public ClusterStatus StatusOf(NodeSnapshot seen)
     {
         var definition = seen.State.Definition ?? identity.Definition;

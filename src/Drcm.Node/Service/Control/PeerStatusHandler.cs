@@ -5,8 +5,8 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary>Answers clients that have the auth key with this node's status, on the log's port. It is the same answer as
-/// that of the control socket.</summary>
+/// <summary>Answers other nodes, and clients that have the auth key, with this node's own status, on the log's port.
+/// </summary>
 internal static class PeerStatusHandler
 {
     public static void Open(IPeerRequests requests, INodeView view) =>

@@ -13,7 +13,7 @@ internal sealed class ViewRoutes(INodeView view)
 
     public void AddTo(ControlRoutes routes)
     {
-        routes.Add<StatusRequest>(async (_, _, stop) => new(Status: await view.StatusAsync(stop)));
+        routes.Add<StatusRequest>(async (_, _, stop) => new(Status: await view.SharedStatusAsync(stop)));
         routes.Add<PingRequest>(async (_, _, stop) => new(Ping: Ping(await view.StatusAsync(stop))));
         routes.Add<VersionRequest>(async (_, _, stop) => new(Version: await VersionAsync(stop)));
         routes.Add<StateRequest>(async (_, _, stop) => new(State: await view.StateAsync(stop)));

@@ -69,7 +69,7 @@ internal sealed class RequestHandler(
                 await WriteAsync(context, "text/html", StatusPage.Html);
                 break;
             case "/healthz":
-                await TellAsync(context, NodeHealth.Alive);
+                await TellAsync(context, NodeHealth.Alive, isOwn: false);
                 break;
             case "/readyz":
                 await TellAsync(context, NodeHealth.Ready);
@@ -115,12 +115,14 @@ internal sealed class RequestHandler(
 
     /// <summary>The status without the output of programs, so that no finding can quote any. Null: the node loop does
     /// not answer.</summary>
-    private async Task<ClusterStatus?> StatusAsync(CancellationToken cancellationToken)
+    /// <param name="isOwn">The question is about this node, so the leader is not asked.</param>
+    private async Task<ClusterStatus?> StatusAsync(CancellationToken cancellationToken, bool isOwn = false)
     {
         try
         {
+            var asked = isOwn ? view.StatusAsync(cancellationToken) : view.SharedStatusAsync(cancellationToken);
             return PublicText.Of(
-                await view.StatusAsync(cancellationToken).WaitAsync(FigureCollector.Timeout, cancellationToken),
+                await asked.WaitAsync(FigureCollector.Timeout, cancellationToken),
                 ControlJson.Default.ClusterStatus
             );
         }
@@ -177,9 +179,9 @@ internal sealed class RequestHandler(
             : RefuseAsync(context, StatusCodes.Status400BadRequest, "'max_delay' is no number", "give seconds");
     }
 
-    private async Task TellAsync(HttpContext context, Func<ClusterStatus, NodeHealth> judge)
+    private async Task TellAsync(HttpContext context, Func<ClusterStatus, NodeHealth> judge, bool isOwn = true)
     {
-        var health = await StatusAsync(context.RequestAborted) is { } status ? judge(status) : NodeHealth.Hung;
+        var health = await StatusAsync(context.RequestAborted, isOwn) is { } status ? judge(status) : NodeHealth.Hung;
         context.Response.StatusCode = health.IsGood ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         if (WantsJson(context.Request))
             await WriteAsync(

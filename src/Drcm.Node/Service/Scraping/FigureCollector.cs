@@ -3,6 +3,7 @@ using Drcm.Node.History.Metrics;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Loop;
+using Drcm.Node.Service.Control;
 using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.Nodes;
@@ -57,7 +58,9 @@ internal sealed class FigureCollector(
                     (core, now) => (core.SnapshotAt(now), core.Links(now), leaseMargin.Read(now))
                 )
                 .WaitAsync(Timeout, cancellationToken);
-            _newest = Of(seen, links, low, MonotonicClock.Now - asked);
+            var answerTime = MonotonicClock.Now - asked;
+            var status = await LeaderStatus.AddToAsync(statusOf(seen), log.Requests, cancellationToken);
+            _newest = Of(seen, status, links, low, answerTime);
             Interlocked.Exchange(ref _answeredAt, MonotonicClock.Now.Ticks);
             Refreshed?.Invoke(_newest);
         }
@@ -81,6 +84,7 @@ internal sealed class FigureCollector(
 
     private NodeFigures Of(
         NodeSnapshot seen,
+        ClusterStatus status,
         ImmutableArray<LinkFigures> links,
         TimeSpan leaseMargin,
         TimeSpan answerTime
@@ -90,7 +94,6 @@ internal sealed class FigureCollector(
         var voters = StatusReport.VotersOf(seen, definition);
         var (connected, needed) = (StatusReport.ConnectedOf(identity, seen, definition, voters), voters.Count / 2 + 1);
         var reachesMajority = connected >= needed || seen.LeaseRemaining > TimeSpan.Zero;
-        var status = statusOf(seen);
         return new NodeFigures(
             seen,
             definition,

@@ -22,6 +22,11 @@ public sealed record ClusterStatus(
     [JsonIgnore]
     public bool IsOfWitness => Nodes.Any(n => n.Name == Cluster.Node && n.IsWitness);
 
+    /// <summary>The leader whose lines of nodes and resources these are, because the answering node hears fewer nodes;
+    /// null: they are its own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ToldBy { get; init; }
+
     /// <summary>Nodes because of which the newest features cannot be used; empty if there are none.</summary>
     public ImmutableArray<BehindLine> UpgradeWaitsFor
     {

@@ -88,6 +88,10 @@ public sealed record NodeLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? SilentMs { get; init; }
 
+    /// <summary>True if the answering node does not hear this one, but the leader does.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnheard { get; init; }
+
     /// <summary>The node's worst near miss that the answering node has measured; null: none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NearMiss? NearMiss { get; init; }

@@ -46,7 +46,8 @@ public sealed class CancelledJobStories
         await shop.Hosts.Network.PartitionAsync([shop[1].Host], [shop[3].Host], test);
         await shop.Hosts.UntilAsync(
             "node3 is silent for node1, but up",
-            async limit => (await shop[1].Control.StatusAsync(limit)).Nodes[2].SilentMs is not null,
+            async limit =>
+                (await shop[1].Control.StatusAsync(limit)).Nodes[2] is { SilentMs: not null } or { IsUnheard: true },
             test
         );
         await ShopCluster.RunAsync(shop[1], "until drcm postgres switchover shop node2 --dry-run; do sleep 0.2; done");

@@ -37,6 +37,16 @@ internal static class SilenceFindings
             else if (!node.ExpiredBy.IsEmpty)
                 yield return Expired(status, node);
         }
+        if (NodesWith(status, node => node.IsUnheard) is { IsEmpty: false } unheard)
+        {
+            yield return new(
+                Degraded,
+                "unheard",
+                [status.Cluster.Node, .. unheard],
+                $"{status.Cluster.Node} does not hear {Names(unheard)}, so it shows what the leader {status.ToldBy} knows",
+                "check the network between them"
+            );
+        }
         var slots = Grouped(status, s => s.IsUnconfirmed && !silent.Contains(s.Owner!, StringComparer.Ordinal));
         if (slots.IsEmpty)
             yield break;
