@@ -47,11 +47,11 @@ internal sealed class ControlAssembly
 
     public ControlRoutes Routes { get; } = new();
 
-    public void AddViews(INodeView view, ForecastHandler forecasts)
+    public void AddViews(NodeView view, ForecastHandler forecasts)
     {
         new ViewRoutes(view).AddTo(Routes);
         PeerStatusHandler.Open(Peers, view);
-        var why = new LeaderWhy(Identity.Id, _log, new ExplanationHandler(Identity, Loop, _log, view));
+        var why = new LeaderWhy(Identity.Id, _log, new ExplanationHandler(Loop, _log, view));
         why.Open();
         Routes.Add<WhyRequest>(why.AnswerAsync);
         Routes.Add<ForecastRequest>(async (call, request, stop) => await forecasts.RunAsync(call.Actor, request, stop));

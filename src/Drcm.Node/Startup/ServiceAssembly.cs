@@ -79,6 +79,7 @@ internal sealed class ServiceAssembly
             new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock())
             {
                 ClusterName = () => (loop.State.Definition ?? identity.Definition).Name,
+                State = () => loop.State,
             },
             TimeProvider.System,
             loggers.CreateLogger<AlertDispatcher>()

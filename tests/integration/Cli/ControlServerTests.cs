@@ -56,17 +56,16 @@ public sealed class ControlServerTests
         Assert.Equal("n1", (await served.Client.StatusAsync(Token)).Cluster.Node);
     }
 
-    [Fact]
-    public async Task Request_DaemonCannotFinishItsAnswer_GetsTheReason()
+    [Theory]
+    [InlineData("interrupted", "the daemon could not finish its answer: the log is closed")]
+    [InlineData("faulty", "by a fault of drcm, the daemon cannot answer")]
+    public async Task Request_DaemonCannotFinishItsAnswer_GetsTheReason(string name, string error)
     {
         await using var served = await ServedSocket.StartAsync();
 
-        var answer = await served.RawAsync("{\"protocol\":1,\"command\":\"why\",\"name\":\"interrupted\"}\n", Token);
+        var answer = await served.RawAsync($"{{\"protocol\":1,\"command\":\"why\",\"name\":\"{name}\"}}\n", Token);
 
-        Assert.Equal(
-            "the daemon could not finish its answer: the log is closed",
-            JsonSerializer.Deserialize(answer, ControlJson.Default.ControlAnswer)!.Error
-        );
+        Assert.Equal(error, JsonSerializer.Deserialize(answer, ControlJson.Default.ControlAnswer)!.Error);
     }
 
     [Fact]

@@ -226,6 +226,7 @@ internal sealed class FakeDaemon : INodeView
         name switch
         {
             "interrupted" => throw new IOException("the log is closed"),
+            "faulty" => throw new OverflowException(),
             "web" => new(
                 Why: new Explanation(
                     "ip:web@n1",

@@ -8,6 +8,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Building;
 using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
 
@@ -54,6 +55,41 @@ public sealed class SiteSimulationTests
         Assert.Equal(new NodeId("n5"), world.Log.Leader);
         Assert.All(world.Hosts.Keys, node => Assert.Contains("site-link", CodesOf(world, node.Value)));
         Assert.EndsWith("not visible from this site", Health.Summary(StatusOf(world, "n2")), StringComparison.Ordinal);
+        Assert.All(world.Hosts.Keys, node =>
+            Assert.Equal(Health.Summary(StatusOf(world, "n5")), Health.Summary(Shared(node.Value)))
+        );
+        Assert.Contains(
+            "n2 does not hear n1, n3, so it shows what the leader n5 knows; check the network between them.",
+            Health.Of(Shared("n2")).Sentences
+        );
+        Assert.Equal(StatusOf(world, "n2").Nodes.Select(n => n.HeardMs), Shared("n2").Nodes.Select(n => n.HeardMs));
+
+        ClusterStatus Shared(string node) => world.Statements!.Shared(StatusOf(world, node));
+    }
+
+    [Fact]
+    public void LinkIsBroken_AnswerIsOldOrOfAFormerLeader_NodeShowsItsOwnStatus()
+    {
+        var world = Holds(SiteStories.Plain, "+0 try-link n1 - 8000");
+        var (own, told) = (StatusOf(world, "n2"), StatusOf(world, "n5"));
+        ClusterLine[] stale =
+        [
+            told.Cluster with
+            {
+                Applied = own.Cluster.Applied - 1,
+            },
+            told.Cluster with
+            {
+                HasQuorum = false,
+            },
+            told.Cluster with
+            {
+                Leader = "n1",
+            },
+        ];
+
+        Assert.Equal("n5", SharedStatus.Of(own, told).ToldBy);
+        Assert.All(stale, line => Assert.Same(own, SharedStatus.Of(own, told with { Cluster = line })));
     }
 
     [Fact]

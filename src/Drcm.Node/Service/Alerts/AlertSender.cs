@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Drcm.Node.Host.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.Node.Service.Alerts;
@@ -26,6 +27,9 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
     /// <summary>Returns the present name of the cluster, or null.</summary>
     public Func<string?> ClusterName { get; init; } = () => null;
 
+    /// <summary>Returns the present state of the cluster.</summary>
+    public Func<ClusterState> State { get; init; } = () => ClusterState.Empty;
+
     private readonly WebhookChannel _webhook = new(self, wallClock);
 
     public async Task<AlertResult> SendAsync(AlertRow row, AlertMessage message, CancellationToken cancellationToken)
@@ -36,6 +40,7 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
         var text = new AlertText(self, wallClock.LocalTimeZone.GetUtcOffset(wallClock.GetUtcNow()))
         {
             Cluster = ClusterName(),
+            State = State(),
         };
         try
         {

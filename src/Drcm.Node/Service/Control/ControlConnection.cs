@@ -42,6 +42,14 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
                 Unavailable
             );
         }
+        catch (Exception e) when (e is not (SocketException or IOException or OperationCanceledException))
+        {
+            // A closed connection would look like a daemon that has ended.
+            const string Remedy = "journalctl -u drcm has the error; send it to the developers";
+            var failure = ControlAnswer.Refused("by a fault of drcm, the daemon cannot answer", Remedy, Unavailable);
+            await SendAsync(failure, cancellationToken);
+            throw;
+        }
 
         if (rest is not null)
             await SendAsync(rest, cancellationToken);

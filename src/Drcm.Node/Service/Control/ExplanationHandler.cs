@@ -1,7 +1,6 @@
 using Drcm.Consensus;
 using Drcm.Node.History.Observation;
 using Drcm.Node.Loop;
-using Drcm.Node.Spool.Identity;
 using Drcm.StateMachine;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Explanations;
@@ -12,7 +11,7 @@ namespace Drcm.Node.Service.Control;
 
 /// <summary>Answers <c>drcm why</c> from this node's projection, the reports that it has received, and the events that
 /// it still has.</summary>
-internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, IReplicatedLog log, INodeView events)
+internal sealed class ExplanationHandler(NodeLoop loop, IReplicatedLog log, NodeView events)
 {
     public async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> AnswerAsync(
         string name,
@@ -22,20 +21,13 @@ internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, I
     {
         if (at is { } then)
             return await PastAsync(name, then, cancellationToken);
-        var (seen, view, isLeading) = await loop.AskAsync(
-                (core, now) => (core.SnapshotAt(now), core.Seen(now), core.IsLeading)
-            )
+        var (seen, isLeading) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.IsLeading))
             .WaitAsync(cancellationToken);
         var lines = new List<EventLine>();
         await foreach (var line in events.EventsAsync(0, follow: false, cancellationToken))
             lines.Add(line);
-        var facts = new WhyFacts(
-            view,
-            StatusReport.HasQuorum(identity, seen, seen.State.Definition ?? identity.Definition, log.Leadership),
-            isLeading
-        );
-        var answers = Why.Of(seen.State, facts, lines, name, out var whyNot);
-        var status = await events.StatusAsync(cancellationToken);
+        var status = events.StatusOf(seen);
+        var answers = Why.Of(seen.State, WhyFacts.Of(status, seen.View, isLeading), lines, name, out var whyNot);
         return ([.. answers.Select(a => a with { Findings = Health.About(status, a.Subject) })], whyNot);
     }
 

@@ -86,6 +86,9 @@ public enum IncidentKind
 
     /// <summary>A node, or the link between two nodes, keeps losing packets.</summary>
     PacketLoss,
+
+    /// <summary>A resource that several nodes run does not run on one of them.</summary>
+    InstanceDown,
 }
 
 /// <summary>The kinds as words. <c>IncidentRow</c> has everything else.</summary>

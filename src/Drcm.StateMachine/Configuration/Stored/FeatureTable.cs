@@ -98,6 +98,9 @@ public static class FeatureTable
         new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))
         ),
+        new(FeatureLevel.Sixth, "instance-down in the events of a row of [CM_ALERTS]", d =>
+            d.Alerts.Any(row => row.Events.Contains(IncidentKind.InstanceDown.Word()))
+        ),
         new(FeatureLevel.Sixth, "packet-loss in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.PacketLoss.Word()))
         ),

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
@@ -21,6 +22,9 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
 
     /// <summary>The name of the cluster; null: it has none.</summary>
     public string? Cluster { get; init; }
+
+    /// <summary>The state that decides which commands are offered.</summary>
+    public ClusterState State { get; init; } = ClusterState.Empty;
 
     private string Tag => Cluster is null ? "" : $"[{Cluster}] ";
 
@@ -103,7 +107,7 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
         Part(text, "why", item.Why);
         if (!isOver)
         {
-            var help = AlertHelp.Of(item.Kind, item.Subject);
+            var help = AlertHelp.Of(item.Kind, item.Subject, State);
             Part(text, "do", help.Do);
             for (var i = 0; i < help.Type.Length; i++)
                 text.Append(CultureInfo.InvariantCulture, $"  {(i == 0 ? "type" : ""), -7} {help.Type[i]}\n");

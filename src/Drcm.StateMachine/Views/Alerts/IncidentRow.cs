@@ -56,21 +56,8 @@ internal sealed record IncidentRow(
                     ),
                 e => e.Node is { } node ? new($"{e.Subject} has no trouble any more", node.Reason) : e.Passed
             ),
-            IncidentKind.NotRunning => new(
-                Critical,
-                30,
-                n =>
-                    new(
-                        "Do what the reason says, or correct what it names; log_dir has the output of scripts. "
-                            + "After failures, let drcm try again.",
-                        [
-                            $"drcm why {n.Resource}",
-                            $"drcm events tail --resource {n.Resource} --since 1h",
-                            $"drcm resource clear {n.Resource}",
-                        ]
-                    ),
-                e => e.Runs ?? e.StoppedByOperator ?? e.Starts ?? e.Gone
-            ),
+            IncidentKind.NotRunning => new(Critical, 30, ToStart, Started),
+            IncidentKind.InstanceDown => new(Warning, Takeover, ToStart, Started),
             IncidentKind.Unknown => new(
                 Critical,
                 5,
@@ -85,11 +72,7 @@ internal sealed record IncidentRow(
                             : "If that host is on, stop the resource there by hand, then clear it with --stopped. "
                                 + "If the host is "
                                 + "off, check that yourself, then confirm it.",
-                        [
-                            $"drcm why {n.Resource}",
-                            $"drcm resource clear {n.Quoted} --stopped",
-                            "drcm node confirm-down NODE",
-                        ]
+                        [$"drcm why {n.Resource}", .. n.ClearStopped, .. n.ConfirmDown]
                     ),
                 e => e.Runs ?? e.Gone
             ),
@@ -100,7 +83,7 @@ internal sealed record IncidentRow(
                     new(
                         "Correct what the reason names; log_dir has the whole output of scripts. Then clear the "
                             + "failures.",
-                        [$"drcm events tail --resource {n.Resource} --since 1h", $"drcm resource clear {n.Resource}"]
+                        [$"drcm events tail --resource {n.Resource} --since 1h", .. n.Clear]
                     ),
                 e => e.Runs ?? e.Gone
             ),
@@ -111,7 +94,7 @@ internal sealed record IncidentRow(
                     new(
                         $"Switch {n.Subject} off by hand, check that it is off, and confirm it. Then the other "
                             + "nodes take over.",
-                        [$"drcm why {n.Quoted}", $"drcm node confirm-down {n.Quoted}"]
+                        [$"drcm why {n.Quoted}", .. n.ConfirmDown]
                     ),
                 e => new($"the cluster no longer waits for the fencing of {e.Subject}")
             ),
@@ -127,7 +110,7 @@ internal sealed record IncidentRow(
                         : new(
                             $"Put {n.Subject} on standby until you know the reason. "
                                 + "Its resources stay on the other nodes.",
-                            [$"drcm audit --node {n.Quoted} --since 2h", $"drcm node standby {n.Quoted}"]
+                            [$"drcm audit --node {n.Quoted} --since 2h", .. n.Standby]
                         ),
                 e => new($"{e.Subject} has been stable for some time")
             ),
@@ -238,7 +221,7 @@ internal sealed record IncidentRow(
                     new(
                         $"Install drcm on {n.Subject} and start it. Or stop the DataReel Cluster Manager there, "
                             + "check that its resources are stopped, and confirm it. Then the other nodes take over.",
-                        ["drcm status", $"drcm node confirm-down {n.Quoted}"]
+                        ["drcm status", .. n.ConfirmDown]
                     ),
                 e => new($"{e.Subject} no longer runs the DataReel Cluster Manager", e.Node?.Reason ?? "")
             ),
@@ -350,4 +333,18 @@ internal sealed record IncidentRow(
             ),
             IncidentKind.Test => new(Warning, 0, _ => new("Nothing.", ["drcm alerts list"]), e => e.Passed),
         };
+
+    private static AlertHelp ToStart(IncidentNames n) =>
+        n.MaintenanceOff is { } off
+            ? new(
+                "In maintenance, drcm neither repairs nor moves it. End the maintenance when your work is done.",
+                [$"drcm why {n.Resource}", off]
+            )
+            : new(
+                "Do what the reason says, or correct what it names; log_dir has the output of scripts. "
+                    + "After failures, let drcm try again.",
+                [$"drcm why {n.Resource}", $"drcm events tail --resource {n.Resource} --since 1h", .. n.Clear]
+            );
+
+    private static Ended Started(IncidentEnd e) => e.Runs ?? e.StoppedByOperator ?? e.Starts ?? e.Gone;
 }

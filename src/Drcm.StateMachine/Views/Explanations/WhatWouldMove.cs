@@ -16,6 +16,9 @@ internal sealed class WhatWouldMove(
     SlotState slot
 )
 {
+    /// <summary>Clauses that speak against the forecast of a failover.</summary>
+    public ImmutableArray<string> Doubts { get; init; } = [];
+
     public IEnumerable<string> All()
     {
         if (Maintenance.Covers(state, slot.Id))
@@ -112,15 +115,16 @@ internal sealed class WhatWouldMove(
             .ToArray();
         var next = Apart.First(state, topology.Unit.Members[0].Id, fit) ?? LastResort(others);
         var (heir, why) = AfterLoss();
-        if (heir is not null && heir == next)
+        if (heir is not null && heir == next && Doubts.IsEmpty)
             yield return $"{owner} goes down{Failing(isFirst: false)}: {next} takes it";
         else
         {
             if (next is not null)
                 yield return $"{owner}{Failing(isFirst: true)}: {next} takes it";
-            yield return heir is null
-                ? $"if {owner} goes down, it runs nowhere{(why.Length > 0 ? $": {why}" : "")}"
-                : $"{owner} goes down: {heir} takes it";
+            var left = WhySlot.OtherOwners(state, slot).IsEmpty ? "it runs nowhere" : "no other node takes it";
+            yield return heir is null ? $"if {owner} goes down, {left}{(why.Length > 0 ? $": {why}" : "")}"
+            : Doubts is [var doubt, ..] ? $"if {owner} goes down, it is not certain that {heir} takes it: {doubt}"
+            : $"{owner} goes down: {heir} takes it";
         }
         if (fit.Length > 0)
             yield return $"drcm resource move {ShellWords.Quoted(slot.Id)} {fit[0]}";

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.StateMachine.Views.Explanations;
 
@@ -118,4 +119,16 @@ public static class Why
 public sealed record WhyFacts(LeaderView? View, bool HasQuorum, bool IsLeading)
 {
     public static WhyFacts Past { get; } = new(null, true, false);
+
+    /// <summary>The asked node's status, beyond which an answer promises nothing; null: only the log counts.</summary>
+    public ClusterStatus? Status { get; private init; }
+
+    public static WhyFacts Of(ClusterStatus status, LeaderView view, bool isLeading) =>
+        new(view, status.Cluster.HasQuorum, isLeading) { Status = status };
+
+    /// <summary>Whether a slot that is started in the log may have stopped without this node's knowledge.</summary>
+    internal bool Doubts(SlotState slot) =>
+        !HasQuorum || Status?.Slots.FirstOrDefault(line => line.Slot == slot.Id.ToString())?.IsUnconfirmed == true;
+
+    internal NodeLine? LineOf(NodeId? node) => Status?.Nodes.FirstOrDefault(line => line.Name == node?.Value);
 }

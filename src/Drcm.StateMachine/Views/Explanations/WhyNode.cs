@@ -34,6 +34,8 @@ internal static class WhyNode
             _ when !defined.IsActive => $"{node.Id} is inactive: cm.cfg has node_is_active = 0 for it",
             (NodeStatus.Pending, _) => $"{node.Id} has not come up since the cluster was first configured",
             (NodeStatus.Down, _) => $"{node.Id} is down",
+            _ when facts.LineOf(node.Id) is { SilentMs: not null } silent =>
+                $"{silent.Doubt}, but is not declared down",
             (_, StandbyKind.Operator) => $"{node.Id} is up and on standby, as an operator requested",
             (_, StandbyKind.Shutdown) => $"{node.Id} is up and shutting down",
             (_, StandbyKind.Trouble) => $"{node.Id} is up and has trouble of its own",
@@ -57,12 +59,16 @@ internal static class WhyNode
         {
             var isDown =
                 slot.Phase == SlotPhase.Started && reported.GetValueOrDefault(slot.Id) is { Phase: RunPhase.Starting };
-            yield return $"has {slot.Id} ({(isDown ? "not running" : Words.Of(slot.Phase))}): {slot.Reason}";
+            var word =
+                isDown ? "not running"
+                : slot.Phase == SlotPhase.Started && facts.Doubts(slot) ? "unconfirmed"
+                : Words.Of(slot.Phase);
+            yield return $"has {slot.Id} ({word}): {slot.Reason}";
         }
         foreach (var slot in state.Slots.Values.Where(s => s.Id.Home == node.Id && s.Owner != node.Id))
             yield return slot.Owner is { } other
                 ? $"its {slot.Id.Resource} is on {other}: {slot.Reason}"
-                : $"its {slot.Id.Resource} runs nowhere: {slot.Reason}";
+                : $"its {slot.Id.Resource} {WhySlot.Nowhere(state, slot)}: {slot.Reason}";
         if (owned.Length == 0 && node.Status == NodeStatus.Up && defined is { IsWitness: false })
             yield return "it has nothing to run";
     }

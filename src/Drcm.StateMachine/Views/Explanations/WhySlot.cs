@@ -7,6 +7,7 @@ using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.History;
+using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.StateMachine.Views.Explanations;
 
@@ -27,7 +28,7 @@ internal static class WhySlot
                     facts.View is { } view
                         ? CurrentReports.OfSlots(state, view.Reports).GetValueOrDefault(slot.Id)
                         : null,
-                    facts.HasQuorum
+                    facts
                 ),
             ],
             topology is null ? [] : [.. new SlotVerdicts(state, facts, board, topology, slot).All()],
@@ -41,13 +42,10 @@ internal static class WhySlot
                 ? ["nothing: it has left the configuration, and goes away when it is stopped"]
                 :
                 [
-                    .. new WhatWouldMove(
-                        state,
-                        facts.View ?? PredictedView.Of(state, default),
-                        board,
-                        topology,
-                        slot
-                    ).All(),
+                    .. new WhatWouldMove(state, facts.View ?? PredictedView.Of(state, default), board, topology, slot)
+                    {
+                        Doubts = facts.Status is { } status ? ForecastDoubts.Of(status) : [],
+                    }.All(),
                 ],
             chain
         )
@@ -57,15 +55,31 @@ internal static class WhySlot
         };
     }
 
+    /// <summary>What a slot without an owner does, as a clause without a subject.</summary>
+    public static string Nowhere(ClusterState state, SlotState slot) =>
+        OtherOwners(state, slot) is [_, ..] others
+            ? $"does not run, but {Words.List(others)} {(others.Length == 1 ? "has" : "have")} another instance"
+            : "runs nowhere";
+
+    /// <summary>The nodes on which other slots of the same resource are started, besides this slot's owner.</summary>
+    public static ImmutableArray<NodeId> OtherOwners(ClusterState state, SlotState slot) =>
+        [
+            .. state
+                .SlotsOf(slot.Id.Resource)
+                .Where(other => other.Phase == SlotPhase.Started && other.Owner != slot.Owner)
+                .Select(other => other.Owner!.Value)
+                .Distinct(),
+        ];
+
     /// <param name="reported">What the owner reports about a slot that does not run as it should; null:
     /// nothing.</param>
-    private static IEnumerable<string> Now(ClusterState state, SlotState slot, SlotReport? reported, bool hasQuorum)
+    private static IEnumerable<string> Now(ClusterState state, SlotState slot, SlotReport? reported, WhyFacts facts)
     {
         yield return slot.Phase switch
         {
             SlotPhase.Free when slot.StopNote is { IsOfCluster: true } =>
                 $"{slot.Id} runs nowhere: the cluster is stopped",
-            SlotPhase.Free => $"{slot.Id} runs nowhere",
+            SlotPhase.Free => $"{slot.Id} {Nowhere(state, slot)}",
             SlotPhase.Assigned or SlotPhase.Started when KeptSlots.IsLeft(state, slot) =>
                 $"{slot.Id} was running on {slot.Owner} when drcm was stopped there, and continues without drcm",
             SlotPhase.Assigned or SlotPhase.Started when reported is { IsFailing: true } =>
@@ -80,13 +94,16 @@ internal static class WhySlot
             SlotPhase.Assigned or SlotPhase.Started when reported?.WaitsFor is { } first =>
                 $"{slot.Id} does not run: it starts on {slot.Owner} when {first} runs there",
             SlotPhase.Assigned => $"{slot.Id} is assigned to {slot.Owner}, which has not reported yet that it runs",
+            SlotPhase.Started when !facts.HasQuorum =>
+                $"{slot.Id} ran on {slot.Owner} when this node last had a quorum",
+            SlotPhase.Started when facts.Doubts(slot) => $"{slot.Id} was started on {slot.Owner}, but is unconfirmed: "
+                + (facts.LineOf(slot.Owner)?.Doubt ?? $"{slot.Owner} does not report that it runs"),
             SlotPhase.Started when reported?.Degraded is { } why =>
                 $"{slot.Id} runs on {slot.Owner}, and its agent reports it as "
                     + $"degraded{(why.Length > 0 ? $": {why}" : "")}",
             SlotPhase.Started when reported is not null => $"{slot.Id} is being started again on {slot.Owner}",
             SlotPhase.Started when WhyCause.HasBadCheck(state, slot) =>
                 $"{slot.Id} runs on {slot.Owner}, but a check of it is bad there",
-            SlotPhase.Started when !hasQuorum => $"{slot.Id} ran on {slot.Owner} when this node last had a quorum",
             SlotPhase.Started => $"{slot.Id} runs on {slot.Owner}",
             SlotPhase.Revoked => $"{slot.Id} is being stopped on {slot.Owner}",
             SlotPhase.Unknown when slot.IsOccupied => $"{slot.Id} is mounted on {slot.Owner}, not by drcm",

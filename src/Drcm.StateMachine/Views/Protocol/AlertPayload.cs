@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.StateMachine.Views.Protocol;
@@ -41,7 +42,7 @@ public sealed record AlertPayload(
             from.Value,
             now,
             text.Subject(items),
-            [.. items.Take(Math.Min(most, IncidentsMax)).Select(PayloadIncident.Of)],
+            [.. items.Take(Math.Min(most, IncidentsMax)).Select(item => PayloadIncident.Of(item, text.State))],
             Math.Max(0, items.Length - Math.Min(most, IncidentsMax))
         )
         {
@@ -65,9 +66,10 @@ public sealed record PayloadIncident(
     ImmutableArray<string> Commands
 )
 {
-    public static PayloadIncident Of(AlertItem item)
+    public static PayloadIncident Of(AlertItem item, ClusterState state)
     {
-        var help = item.Step == AlertStep.Recovered ? new("Nothing.", []) : AlertHelp.Of(item.Kind, item.Subject);
+        var help =
+            item.Step == AlertStep.Recovered ? new("Nothing.", []) : AlertHelp.Of(item.Kind, item.Subject, state);
         return new PayloadIncident(
             item.Key,
             item.Kind.Word(),

@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Xunit;
 
@@ -131,8 +132,8 @@ public sealed class AlertTextTests
     {
         foreach (var kind in Enum.GetValues<IncidentKind>())
         {
-            Assert.NotEmpty(AlertHelp.Of(kind, "n1").Do);
-            Assert.NotEmpty(AlertHelp.Of(kind, "n1").Type);
+            Assert.NotEmpty(AlertHelp.Of(kind, "n1", ClusterState.Empty).Do);
+            Assert.NotEmpty(AlertHelp.Of(kind, "n1", ClusterState.Empty).Type);
             Assert.Equal(kind, IncidentKinds.Split($"{kind.Word()}:n1").Kind);
         }
     }

@@ -77,7 +77,7 @@ public sealed class DatabaseSiteTests
 
         var message = Assert.Single(Messages(120));
         Assert.Equal(Database, message.Items[0].Key);
-        Assert.All(message.Items, item => Assert.Equal("Nothing.", PayloadIncident.Of(item).Do));
+        Assert.All(message.Items, item => Assert.Equal("Nothing.", PayloadIncident.Of(item, ClusterState.Empty).Do));
     }
 
     [Theory]

@@ -35,7 +35,7 @@ public sealed class NotUpgradedTests
                 + "even if n3 is silent.",
             told.Why
         );
-        Assert.Contains("drcm node confirm-down n3", AlertHelp.Of(told.Kind, told.Subject).Type);
+        Assert.Contains("drcm node confirm-down n3", AlertHelp.Of(told.Kind, told.Subject, cluster.State).Type);
         Assert.DoesNotContain(incidents, i => i.Kind is IncidentKind.NotRunning or IncidentKind.NodeDown);
     }
 }

@@ -129,12 +129,12 @@ public sealed class StatusAndAlertsTests
     {
         Assert.StartsWith(
             "If somebody has mounted it by hand, unmount it",
-            AlertHelp.Of(IncidentKind.Unknown, "filesystem:disk@n1").Do,
+            AlertHelp.Of(IncidentKind.Unknown, "filesystem:disk@n1", ClusterState.Empty).Do,
             StringComparison.Ordinal
         );
         Assert.DoesNotContain(
             "mount",
-            AlertHelp.Of(IncidentKind.Unknown, "service:web@n1").Do,
+            AlertHelp.Of(IncidentKind.Unknown, "service:web@n1", ClusterState.Empty).Do,
             StringComparison.Ordinal
         );
     }

@@ -30,6 +30,12 @@ internal static class LossTrial
             .DistinctBy(s => s.Cluster.StateDigest)
             .Select(status => (status, ForecastOf(world, status, lost)))
             .ToList();
+        // The leader answers drcm why.
+        var promised = said.Where(status =>
+                isSteady && lost.Length == 1 && status.Cluster.Node == status.Cluster.Leader
+            )
+            .SelectMany(status => checks.Advice.PromisedWithout(lost[0], status), (status, id) => (status, id))
+            .ToList();
         foreach (var node in lost)
             world.Hosts[node].PowerOff(TimeSpan.FromHours(1));
         world.RunFor(FailoverTime + forecasts.Select(f => f.Item2.Lasted).DefaultIfEmpty().Max());
@@ -41,6 +47,8 @@ internal static class LossTrial
         }
         foreach (var (status, forecast) in forecasts)
             CompareForecast(world, status, forecast);
+        foreach (var (status, id) in promised)
+            checks.Expect(checks.Facts.IsServed(id), "takes it", status, $"{id} runs nowhere without {lost[0]}");
     }
 
     /// <summary>As <c>drcm simulate</c> makes it.</summary>

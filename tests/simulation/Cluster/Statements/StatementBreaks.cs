@@ -1,4 +1,5 @@
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Status;
 
@@ -84,6 +85,26 @@ internal static class StatementBreaks
                 "wish-and-remedy",
                 new() { Remedy = finding => finding.Code == "standby" ? "" : finding.Remedy }
             ),
+            ["each-node-for-itself"] = ("the same", "sites-apart", new() { Shared = (own, _) => own }),
+            ["why-by-the-log"] = ("runs on", "sites-apart", new() { WhyKnows = status => status with { Slots = [] } }),
+            ["why-without-doubts"] = (
+                "takes it",
+                "one-way-link-and-loss",
+                new()
+                {
+                    WhyKnows = status =>
+                        status with
+                        {
+                            Nodes = [.. status.Nodes.Select(n => n with { HeardMs = null })],
+                        },
+                }
+            ),
+            ["always-offers-to-clear"] = (
+                "type",
+                "reboot-in-maintenance",
+                Offers(incident => [$"drcm resource clear {incident.Subject}", "drcm maintenance off"])
+            ),
+            ["alert-omits-the-maintenance"] = ("type", "reboot-in-maintenance", Offers(_ => ["drcm status"])),
             ["remedy-for-another-node"] = (
                 "remedy",
                 "wish-and-remedy",
@@ -92,6 +113,9 @@ internal static class StatementBreaks
         };
 
     private static StatementRules Of(Func<ClusterStatus, ClusterStatus> change) => new() { Status = change };
+
+    private static StatementRules Offers(Func<Incident, ImmutableArray<string>> commands) =>
+        new() { Help = (incident, _) => new("", commands(incident)) };
 
     private static StatementRules Nodes(Func<NodeLine, NodeLine> change) =>
         Of(status => status with { Nodes = [.. status.Nodes.Select(change)] });

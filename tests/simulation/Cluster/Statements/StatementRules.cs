@@ -1,7 +1,10 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Building;
 
 namespace Drcm.Simulation.Cluster.Statements;
 
@@ -24,6 +27,14 @@ internal sealed record StatementRules
         (forecast, nodes) => forecast.After(new WhatIf.NodesLost(nodes));
 
     public Func<Finding, string> Remedy { get; init; } = finding => finding.Remedy;
+
+    public Func<ClusterStatus, ClusterStatus, ClusterStatus> Shared { get; init; } = SharedStatus.Of;
+
+    /// <summary>What <c>drcm why</c> gets to see of a status.</summary>
+    public Func<ClusterStatus, ClusterStatus> WhyKnows { get; init; } = status => status;
+
+    public Func<Incident, ClusterState, AlertHelp> Help { get; init; } =
+        (incident, state) => AlertHelp.Of(incident.Kind, incident.Subject, state);
 
     /// <summary>Off: an outage begins with its event, however long that has waited for a quorum.</summary>
     public bool CountsTimeBeforeEvents { get; init; } = true;

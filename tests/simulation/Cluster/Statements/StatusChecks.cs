@@ -1,7 +1,6 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Views.Explanations;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Building;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -33,6 +32,8 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
 
     public WorldFacts Facts { get; } = new(world);
 
+    public AdviceChecks Advice => new(world, this);
+
     /// <summary>How many statements of each kind were compared with the world.</summary>
     public SortedDictionary<string, int> Counts { get; } = new(StringComparer.Ordinal);
 
@@ -45,24 +46,35 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
         if (!_random.Chance(rules.SamplesPerSecond * World.Step.TotalSeconds))
             return;
         var host = hosts[_random.Below(hosts.Length)];
+        if (!host.IsTakingPart)
+            return;
+        var own = StatusOf(host);
         // A daemon that has just started or resumed needs the same time to detect a fault.
-        if (Facts.AwakeFor(host.Id) > Detection)
-            Compare(StatusOf(host));
-        if (host.IsTakingPart && ++_samples % SamplesPerWhy == 0)
-            AskWhy(host);
+        foreach (var status in WithShared(own))
+        {
+            if (Facts.AwakeFor(host.Id) > Detection && Facts.AwakeFor(new(status.ToldBy ?? host.Id.Value)) > Detection)
+                Compare(status);
+        }
+        if (++_samples % SamplesPerWhy == 0)
+            Advice.AskWhy(host, own, _samples / SamplesPerWhy);
+        if (host.Core!.IsLeading)
+            Advice.ReadAlerts(host, own);
     }
 
-    /// <summary><c>drcm why</c> has an answer in every state. It is asked about one slot after the other.</summary>
-    private void AskWhy(WorldHost host)
-    {
-        var state = host.Core!.State;
-        if (state.Slots.IsEmpty)
-            return;
-        var slot = state.Slots.Keys.ElementAt(_samples / SamplesPerWhy % state.Slots.Count);
-        var facts = new WhyFacts(host.Core.Seen(host.Clock), HasQuorum: true, host.Core.IsLeading);
-        if (Why.Of(state, facts, [], $"{slot}", out var whyNot).IsEmpty)
-            world.Fail($"{host.Id} cannot explain {slot}: {whyNot}");
-    }
+    /// <summary>What people see on the node with this status.</summary>
+    public ClusterStatus Shared(ClusterStatus own) =>
+        SharedStatus.WhomToAsk(own) is { } leader && Reaches(own, new NodeId(leader))
+            ? rules.Shared(own, StatusOf(world.Hosts[new NodeId(leader)]))
+            : own;
+
+    public bool Reaches(ClusterStatus status, NodeId other) =>
+        world.Hosts[other].IsTakingPart
+        && !world.Network.IsCut(new NodeId(status.Cluster.Node), other)
+        && !world.Network.IsCut(other, new NodeId(status.Cluster.Node));
+
+    /// <summary>The leader's answer may come too late, so a node can show either.</summary>
+    private ClusterStatus[] WithShared(ClusterStatus own) =>
+        Shared(own) is { ToldBy: not null } shared ? [own, shared] : [own];
 
     public ClusterStatus StatusOf(WorldHost host)
     {
@@ -75,7 +87,8 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     }
 
     /// <summary>The status of every daemon that answers.</summary>
-    public ImmutableArray<ClusterStatus> All() => [.. world.Hosts.Values.Where(h => h.IsTakingPart).Select(StatusOf)];
+    public ImmutableArray<ClusterStatus> All() =>
+        [.. world.Hosts.Values.Where(h => h.IsTakingPart).Select(StatusOf).SelectMany(WithShared)];
 
     /// <summary>Counts a statement, and fails the run if it is false.</summary>
     public void Expect(bool isTrue, string kind, ClusterStatus status, string but)

@@ -23,7 +23,14 @@ public sealed record Brief(HealthLevel Severity, string Cause, ImmutableArray<st
 public static class Briefing
 {
     /// <summary>These effects end with their cause, so their own remedies are left out.</summary>
-    private static readonly ImmutableArray<string> Passing = ["away", "no-backup", "no-spare-voter", "no-standby"];
+    private static readonly ImmutableArray<string> Passing =
+    [
+        "away",
+        "instance-down",
+        "no-backup",
+        "no-spare-voter",
+        "no-standby",
+    ];
 
     /// <returns>The stop of the cluster, then the worst first.</returns>
     public static ImmutableArray<Brief> Of(ClusterStatus status)
@@ -34,7 +41,7 @@ public static class Briefing
 
         // The first finding that says of a slot that it does not run.
         var stoppers = new Dictionary<string, Finding>(StringComparer.Ordinal);
-        foreach (var finding in findings.Where(f => f.Code is "not-running" or "unknown"))
+        foreach (var finding in findings.Where(f => f.Code is "not-running" or "instance-down" or "unknown"))
         {
             foreach (var slot in Lines(status, finding.Subjects))
                 stoppers.TryAdd(slot.Slot, finding);
@@ -76,7 +83,7 @@ public static class Briefing
                 ? stop
                 : NodeCause(findings, finding)
                     ?? (
-                        finding.Code is "not-running" or "failing"
+                        finding.Code is "not-running" or "instance-down" or "failing"
                         && Lines(status, finding.Subjects)
                             .Select(slot => stoppers.GetValueOrDefault(slot.Slot))
                             .Distinct()

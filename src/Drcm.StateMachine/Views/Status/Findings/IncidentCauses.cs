@@ -29,6 +29,7 @@ internal static class IncidentCauses
                             incident.Subject
                         ),
                         IncidentKind.NoBackup
+                        or IncidentKind.InstanceDown
                         or IncidentKind.NoSpareVoter
                         or IncidentKind.NoStandby
                         or IncidentKind.Solo => finding.Because.Any() && finding.Because.All(meant.Contains),

@@ -59,37 +59,42 @@ internal static class SlotFindings
             {
                 Incidents = Lines(status, releasing)
                     .Where(s => s is { IsRetired: false, StoppedWith: null })
-                    .Select(RunsNowhere),
+                    .Select(s => NotRunning(status, s, runsElsewhere: false)),
             };
         }
     }
 
     private static IEnumerable<Finding> Down(ClusterStatus status)
     {
-        var nowhere = Grouped(status, s =>
-            s is { Phase: SlotPhase.Free, IsRetired: false, LeftTo: null, StoppedWith: null }
-            && !MountFindings.IsOccupied(status, s)
+        var instances = new InstanceFindings(status);
+        var covered = status.Slots.Where(s =>
+            (IsFree(s) || s.IsFailing || IsHeldUp(status, s)) && instances.IsCovered(s)
         );
-        if (!nowhere.IsEmpty)
+        foreach (var fewer in instances.Of(covered, s => WhyDown(status, s)))
+            yield return fewer;
+        if (Grouped(status, s => IsFree(s) && !instances.IsCovered(s)) is { IsEmpty: false } nowhere)
         {
+            var off = Lines(status, nowhere).Select(s => MaintenanceOff(status, s)).OfType<string>().FirstOrDefault();
             yield return Several(
                 Critical,
                 "not-running",
                 nowhere,
-                "running nowhere",
-                $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting"
+                Lines(status, nowhere).Any(instances.RunsElsewhere) ? "not running" : "running nowhere",
+                off is null
+                    ? $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting"
+                    : $"no node takes {It(nowhere)} during the maintenance, which {off} ends"
             ) with
             {
-                SeeWhy = true,
+                SeeWhy = off is null,
                 Because = Lines(status, nowhere).SelectMany(s => s.Backups.Prepend(s.Home)),
-                Incidents = Lines(status, nowhere).Select(RunsNowhere),
+                Incidents = Lines(status, nowhere).Select(Outage),
             };
         }
-        if (Grouped(status, s => s.IsFailing) is { IsEmpty: false } failing)
-            yield return TriedAgain(status, failing);
+        if (Grouped(status, s => s.IsFailing && !instances.IsCovered(s)) is { IsEmpty: false } failing)
+            yield return TriedAgain(status, failing, Outage);
         foreach (
             var waiting in status
-                .Slots.Where(s => IsHeldUp(status, s))
+                .Slots.Where(s => IsHeldUp(status, s) && !instances.IsCovered(s))
                 .GroupBy(s => s.WaitsFor!, s => s.Slot, StringComparer.Ordinal)
         )
             yield return Several(
@@ -112,12 +117,22 @@ internal static class SlotFindings
         yield return finding with
         {
             Incidents = Lines(status, moving)
-                .Where(s => s is { Phase: SlotPhase.Assigned, Failures.IsEmpty: false })
-                .Select(RunsNowhere),
+                .Where(s => s is { Phase: SlotPhase.Assigned, Failures.IsEmpty: false } && !instances.IsCovered(s))
+                .Select(Outage),
         };
+
+        Incident Outage(SlotLine slot) => NotRunning(status, slot, instances.RunsElsewhere(slot));
+
+        bool IsFree(SlotLine slot) =>
+            slot is { Phase: SlotPhase.Free, IsRetired: false, LeftTo: null, StoppedWith: null }
+            && !MountFindings.IsOccupied(status, slot);
     }
 
-    private static Finding TriedAgain(ClusterStatus status, ImmutableArray<string> failing) =>
+    private static Finding TriedAgain(
+        ClusterStatus status,
+        ImmutableArray<string> failing,
+        Func<SlotLine, Incident> outage
+    ) =>
         Several(
             Critical,
             "not-running",
@@ -132,17 +147,7 @@ internal static class SlotFindings
                 + $". drcm why {Quoted(failing[0])} says more.",
             SeeWhy = true,
             Because = Lines(status, failing).Select(s => s.Slot),
-            Incidents = Lines(status, failing)
-                .Select(s =>
-                    RunsNowhere(s) with
-                    {
-                        Since = null,
-                        Why = Incident.Sentences(
-                            $"It failed on {s.Owner}, which tries to start it again",
-                            s.WhyFailing ?? ""
-                        ),
-                    }
-                ),
+            Incidents = Lines(status, failing).Select(outage),
         };
 
     /// <summary>Why the leader may never learn the result of a start or stop; null: nothing speaks for that.</summary>
@@ -230,14 +235,36 @@ internal static class SlotFindings
         return $"{slot.Slot} does not run, because it fails on {slot.Owner}: {why}".TrimEnd('.', ' ', ':');
     }
 
-    private static Incident RunsNowhere(SlotLine slot) =>
+    private static Incident NotRunning(ClusterStatus status, SlotLine slot, bool runsElsewhere) =>
         new(
             IncidentKind.NotRunning,
             slot.Slot,
-            slot.Since,
-            $"{slot.Resource} runs nowhere",
-            Incident.Sentences(slot.Reason, slot.LastFailure)
+            slot.IsFailing ? null : slot.Since,
+            $"{slot.Resource} {(runsElsewhere ? $"does not run on {slot.Owner ?? slot.Home}" : "runs nowhere")}",
+            WhyDown(status, slot)
         );
+
+    /// <summary>In maintenance, the reason of the slot's last event outlasts its cause.</summary>
+    private static string WhyDown(ClusterStatus status, SlotLine slot) =>
+        slot switch
+        {
+            { IsFailing: true } => Incident.Sentences(
+                $"It failed on {slot.Owner}, which tries to start it again",
+                slot.WhyFailing ?? ""
+            ),
+            { Phase: SlotPhase.Free } when MaintenanceOff(status, slot) is not null => Incident.Sentences(
+                $"{(status.Cluster.InMaintenance ? "The cluster" : slot.MaintainedWith)} is in maintenance, "
+                    + "so no node takes it",
+                slot.LastFailure
+            ),
+            _ => Incident.Sentences(slot.Reason, slot.LastFailure),
+        };
+
+    /// <summary>The command that ends the slot's maintenance; null: it is in none.</summary>
+    private static string? MaintenanceOff(ClusterStatus status, SlotLine slot) =>
+        status.Cluster.InMaintenance ? "drcm maintenance off"
+        : slot.MaintainedWith is { } part ? $"drcm maintenance off {Quoted(part)}"
+        : null;
 
     private static ImmutableArray<string> Away(ClusterStatus status, bool staysAway) =>
         Grouped(status, s =>
