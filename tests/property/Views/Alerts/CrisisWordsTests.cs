@@ -55,6 +55,8 @@ public sealed class CrisisWordsTests
         Assert.All(health.Incidents, incident => Assert.Equal(AlertSeverity.Warning, incident.Severity));
         Assert.Contains(health.Incidents, i => i.What == "service:web runs on 2 of 3 nodes, not on n1");
         Assert.Equal("node-down", health.Findings.Single(f => f.Code == "instance-down").CausedBy);
+        var headline = Headline.Of(health, Briefing.Of(health.Status)[0]);
+        Assert.StartsWith("Clients are served", headline.Clients, StringComparison.Ordinal);
     }
 
     [Fact]

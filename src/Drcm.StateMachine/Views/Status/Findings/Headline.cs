@@ -62,6 +62,8 @@ public sealed record Headline(string Word, string Clients, string Advice)
             .Databases.Where(line => (line.WhyNoPrimary ?? line.WhyCommitsWait) is not null)
             .Select(line => line.Database)
             .ToHashSet(StringComparer.Ordinal);
+        var instances = new InstanceFindings(status);
+        slots.RemoveAll(slot => !slot.IsRunning && instances.IsCovered(slot));
         var wanted = slots.FindAll(slot => StateValues.Of(slot) != SlotValue.Stopped);
         var unseen = wanted.ToLookup(slot =>
             slot.IsUnconfirmed
