@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 
@@ -70,7 +71,7 @@ internal static class CauseText
 
     /// <param name="slots">Name of the slot, or of all slots that move together.</param>
     /// <param name="areMany">True: <paramref name="slots"/> names several slots.</param>
-    public static string Of(Cause cause, string slots, bool areMany)
+    public static string Of(ClusterState state, Cause cause, string slots, bool areMany)
     {
         var (owner, target, them) = (cause.Owner, cause.Target, areMany ? "them" : "it");
         var home = $"{owner} stops {(areMany ? slots : "it")}, then {target} starts {them}";
@@ -78,13 +79,13 @@ internal static class CauseText
         {
             CauseCode.Operator =>
                 $"an operator wants {slots} on {target}: {owner} stops {them}, then {target} starts {them}",
-            CauseCode.Primary when target is null => $"{Clause(cause)}: {owner} stops {slots}",
+            CauseCode.Primary => $"{FaultOf(state, cause) ?? Clause(cause)}: {owner} stops {slots}"
+                + (target is null ? "" : $", then {target} starts {them}"),
             CauseCode.Failures
             or CauseCode.Standby
             or CauseCode.Trouble
             or CauseCode.Link
             or CauseCode.Check
-            or CauseCode.Primary
             or CauseCode.Maintenance => $"{Clause(cause)}: {owner} stops {slots}, then {target} starts {them}",
             CauseCode.Failback => $"{target} can take {cause.Of} home, and it fails back at once: {home}",
             CauseCode.DelayedFailback =>
@@ -112,4 +113,10 @@ internal static class CauseText
                 $"{slots} belongs to {cause.Of}, which is on {target}: {owner} stops it, then {target} starts it",
         };
     }
+
+    /// <summary>Why the owner has lost its primary; null: that was planned.</summary>
+    private static string? FaultOf(ClusterState state, Cause cause) =>
+        ResourceId.TryParse(cause.Of, out var database)
+            ? state.Databases.GetValueOrDefault(database.Nickname)?.FaultOf(cause.Owner)
+            : null;
 }

@@ -128,7 +128,7 @@ internal sealed class Plan(ClusterState state)
         foreach (var slot in slots)
             Emit(
                 new SlotRevoked(slot.Id, slot.Token),
-                CauseText.Of(cause, names.IsEmpty ? slot.Id.ToString() : all, names.Length > 1),
+                CauseText.Of(State, cause, names.IsEmpty ? slot.Id.ToString() : all, names.Length > 1),
                 cause
             );
     }

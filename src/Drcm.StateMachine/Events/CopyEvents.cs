@@ -22,6 +22,10 @@ public sealed record DatabaseTakeoverBegun(string Database, LogIndex After)
 {
     /// <summary>How long the primary has hung; zero: it is replaced for another reason.</summary>
     public TimeSpan Delay { get; init; }
+
+    /// <summary><see cref="PrimaryFault.Why"/>. Empty: the takeover is planned, or the feature level is below 6.
+    /// </summary>
+    public string Fault { get; init; } = "";
 }
 
 /// <summary>The node may start its copy of a database as the primary, once.</summary>

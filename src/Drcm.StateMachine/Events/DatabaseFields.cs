@@ -45,6 +45,7 @@ internal static class DatabaseFields
                 ? f.Part(d?.EarlySuccessors, List)
                 : SyncList.Nobody,
             HandedOverAt = f.HasValue(d?.HandedOverAt is not null) ? f.Time(d?.HandedOverAt) : null,
+            Fault = f.HasValue(d?.Fault is not null) ? f.Part(d?.Fault, Fault) : null,
         };
 
     public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) =>
@@ -82,6 +83,8 @@ internal static class DatabaseFields
             RecoveryLeft = f.HasMore(r?.RecoveryLeft > 0) ? f.Long(r?.RecoveryLeft) : 0,
             WasUnmanaged = f.HasMore(r?.WasUnmanaged == true) && f.Flag(r?.WasUnmanaged),
             Age = f.HasMore(r?.Age > TimeSpan.Zero) ? f.Span(r?.Age) : default,
+            HasReplacedProgram = f.HasMore(r?.HasReplacedProgram == true) && f.Flag(r?.HasReplacedProgram),
+            LastWords = f.HasMore(r?.LastWords.Length > 0) ? f.Text(r?.LastWords) : "",
         };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>
@@ -110,6 +113,9 @@ internal static class DatabaseFields
 
     private static Promotion Promotion(ref StoredFields f, Promotion? p) =>
         new(f.Index(p?.At), f.Node(p?.Node), f.Name(p?.Copy), f.Part(p?.From ?? default, End));
+
+    private static PrimaryFault Fault(ref StoredFields f, PrimaryFault? p) =>
+        new(f.Index(p?.After), f.Node(p?.Node), f.Time(p?.At), f.Text(p?.Why));
 
     private static LeftHistory Left(ref StoredFields f, LeftHistory? h) => new(f.Time(h?.Until), f.Number(h?.Timeline));
 

@@ -31,6 +31,7 @@ internal static class ReplicaEventTypes
             new(f.Name(e?.Database), f.Index(e?.After))
             {
                 Delay = f.HasMore(e?.Delay > TimeSpan.Zero) ? f.Span(e?.Delay) : default,
+                Fault = f.HasMore(e?.Fault.Length > 0) ? f.Text(e?.Fault) : "",
             },
         (e, _) => EventAbout.Of(e.Database),
         FeatureLevel.Third

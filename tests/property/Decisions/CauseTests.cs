@@ -3,6 +3,7 @@ using Drcm.Property.Tests.Events;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.State;
 using Xunit;
 
 namespace Drcm.Property.Tests.Decisions;
@@ -29,7 +30,10 @@ public sealed class CauseTests
             Assert.Equal(
                 code,
                 CauseText.CodeOf(
-                    new ReasonedEvent(new SlotRevoked(Slot, default), CauseText.Of(cause, $"{Slot}", areMany))
+                    new ReasonedEvent(
+                        new SlotRevoked(Slot, default),
+                        CauseText.Of(ClusterState.Empty, cause, $"{Slot}", areMany)
+                    )
                 )
             )
         );

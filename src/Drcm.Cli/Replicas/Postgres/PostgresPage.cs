@@ -62,6 +62,8 @@ internal static class PostgresPage
             yield return $"{gap}.\n";
         if (line.Primary is not null && DatabaseFindings.PendingRestart(line) is { } pending)
             yield return $"{pending}: {DatabaseFindings.RestartOf(line)}\n";
+        if (DatabaseFindings.ReplacedProgram(line) is { } replaced)
+            yield return $"{replaced.Text}\n";
         foreach (var replica in line.Copies.Where(c => c.Differing is not null))
             yield return $"{replica.Node} has other values than the primary: {replica.Differing}.\n";
     }

@@ -2,6 +2,7 @@ using Drcm.Node.Resources.Actions;
 using Drcm.Node.Resources.Probes;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Databases;
 
@@ -17,7 +18,13 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? replica
     public override ProbeResult Probe() =>
         replicas?.Of(row.Id) is { IsResourceStarted: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
             ? new ProbeResult(ProbeState.Active, "")
-            : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
+            : new ProbeResult(ProbeState.Absent, WhyAbsent);
+
+    private string WhyAbsent =>
+        replicas?.Of(row.Id) is { IsResourceStarted: true, IsPassedOver: false, Report: { } report }
+        && report.Role is ReplicaRole.Down or ReplicaRole.Standby
+            ? report.Stopped("the primary")
+            : $"{row.Id} is not the primary here";
 
     public override async Task<ProbeResult> ProbeAsync()
     {

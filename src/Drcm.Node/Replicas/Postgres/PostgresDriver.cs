@@ -44,6 +44,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private readonly TablespaceWatch _tablespaceWatch;
     private readonly ReplicaCrashes _crashes;
     private readonly LostPrimary _lostPrimary;
+    private readonly LastWords _lastWords;
     private readonly MaintenanceHold _maintenance = new();
     private readonly DatabaseServer _server;
     private readonly Upgrader _upgrader;
@@ -78,7 +79,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _hangWatch = new HangWatch(context, _maintenance);
         _tablespaceWatch = new TablespaceWatch(context.Files);
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
-        _lostPrimary = new LostPrimary(context);
+        (_lostPrimary, _lastWords) = (new LostPrimary(context), new LastWords(context.Files));
         _server = new DatabaseServer(context.Files);
         _walEnds = new WalEndWriter(context.StateFile, context.Time);
         _upkeep = new ServerUpkeep(context, _maintenance);
@@ -264,9 +265,10 @@ internal sealed class PostgresDriver : IReplicaDriver
             IsStray = stored.IsStray,
             WasUnmanaged = stored.WasUnmanaged,
             Flushed = answer?.Flushed ?? [],
+            HasReplacedProgram = server?.HasReplacedProgram() == true,
         };
         report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, facts);
-        return isPrimary ? WithPrimaryFacts(report, progress) : report;
+        return await _lastWords.AddToAsync(isPrimary ? WithPrimaryFacts(report, progress) : report, _order);
     }
 
     public async Task StopServerAsync(CancellationToken cancellationToken)

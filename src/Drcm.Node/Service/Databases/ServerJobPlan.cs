@@ -29,6 +29,9 @@ internal sealed class ServerJobPlan : IJobPlan
 
     /// <summary>The settings that wait for a restart, as each node has answered its reload.</summary>
     private readonly Dictionary<string, string?> _pending = new(StringComparer.Ordinal);
+
+    /// <summary>The replicas that were <see cref="Stuck"/> and have restarted, and whether they follow now.</summary>
+    private readonly Dictionary<string, bool> _mended = new(StringComparer.Ordinal);
     private bool _lowers;
 
     public ServerJobPlan(Job job, RunningDatabase database, ServerJobRequest request)
@@ -41,13 +44,21 @@ internal sealed class ServerJobPlan : IJobPlan
 
     public ImmutableArray<string> Nodes => _database.Nodes;
 
-    /// <summary>Those that differ from the primary come last, because they take over last. A replica that has
-    /// just connected knows no delay.</summary>
+    /// <summary>Those that differ from the primary come last, because they take over last.</summary>
     private IEnumerable<CopyLine> Replicas =>
-        _line
-            .Copies.Where(c => c is { Role: ReplicaRole.Standby, Copied: null })
-            .Where(c => c is { DelayMs: not null } or { IsAwaited: true, SilentMs: null, Note: "" })
-            .OrderBy(c => c.Note.Length > 0);
+        Standbys.Where(c => Follows(c) || _mended.GetValueOrDefault(c.Node)).OrderBy(c => c.Note.Length > 0);
+
+    private IEnumerable<CopyLine> Standbys => _line.Copies.Where(c => c is { Role: ReplicaRole.Standby, Copied: null });
+
+    /// <summary>Replicas that may need their restart to connect. Until then, they neither reload nor take over.
+    /// </summary>
+    private string[] Stuck =>
+        [
+            .. from copy in Standbys
+            where _word == DatabaseJobs.Restart && copy is { HasReplacedProgram: true, SilentMs: null }
+            where !Follows(copy) && !_mended.ContainsKey(copy.Node)
+            select copy.Node,
+        ];
 
     private string[] Running => [.. Replicas.Select(c => c.Node), _primary];
 
@@ -71,6 +82,8 @@ internal sealed class ServerJobPlan : IJobPlan
         switch (word)
         {
             case DatabaseJobs.Reload or DatabaseJobs.Restart:
+                foreach (var stuck in Stuck)
+                    yield return Mend(stuck);
                 foreach (var step in LeftOut().Append(Reload()))
                     yield return step;
                 if (word == DatabaseJobs.Reload)
@@ -86,9 +99,29 @@ internal sealed class ServerJobPlan : IJobPlan
         }
     }
 
+    /// <summary>A replica that has just connected knows no delay.</summary>
+    private static bool Follows(CopyLine copy) =>
+        copy is { DelayMs: not null } or { IsAwaited: true, SilentMs: null, Note: "" };
+
+    /// <summary>If the restart does not help, the replica is left out like any other that does not follow.</summary>
+    private JobStep Mend(string node) =>
+        new($"The replica on {node} restarts first: it does not follow, and its program was replaced.", async () =>
+        {
+            _mended[node] = false;
+            try
+            {
+                await Restart(node).RunAsync();
+                _mended[node] = true;
+            }
+            catch (JobException e)
+            {
+                await _job.SayAsync($"That has not helped: {e.Message}.");
+            }
+        });
+
     private IEnumerable<JobStep> LeftOut() =>
         from copy in _line.Copies
-        where copy.Node != _primary && Replicas.All(s => s.Node != copy.Node)
+        where copy.Node != _primary && Replicas.All(s => s.Node != copy.Node) && !Stuck.Contains(copy.Node)
         select new JobStep($"{copy.Node} is left out, because it does not follow the primary now.", () =>
             Task.CompletedTask
         );
@@ -121,7 +154,13 @@ internal sealed class ServerJobPlan : IJobPlan
             var following = Replicas.Select(c => _database.TakesLowerLimits(c.Node));
             return [.. replicas, lowering, .. following, .. replicas, AllInForce()];
         }
-        var switchover = await new SwitchoverPlan(_job, _database, target: null).ChooseTargetAsync();
+        // Only the list of steps before the job still has such replicas. They are no targets yet.
+        var switchover =
+            Stuck.Length > 0
+                ? new JobStep($"The primary moves from {_primary} to a replica: writes pause.", () =>
+                    Task.CompletedTask
+                )
+                : await new SwitchoverPlan(_job, _database, target: null).ChooseTargetAsync();
         return [.. replicas, switchover, _database.Follows(_primary), AllInForce()];
     }
 

@@ -89,6 +89,9 @@ public enum IncidentKind
 
     /// <summary>A resource that several nodes run does not run on one of them.</summary>
     InstanceDown,
+
+    /// <summary>A database has lost its primary within the last hour, and nobody had planned that.</summary>
+    Failover,
 }
 
 /// <summary>The kinds as words. <c>IncidentRow</c> has everything else.</summary>

@@ -104,6 +104,11 @@ public static class FeatureTable
         new(FeatureLevel.Sixth, "packet-loss in the events of a row of [CM_ALERTS]", d =>
             d.Alerts.Any(row => row.Events.Contains(IncidentKind.PacketLoss.Word()))
         ),
+        new(FeatureLevel.Sixth, "failover in the events of a row of [CM_ALERTS]", d =>
+            d.Alerts.Any(row => row.Events.Contains(IncidentKind.Failover.Word()))
+        ),
+        new(FeatureLevel.Sixth, "the number of a slot's restarts in the state"),
+        new(FeatureLevel.Sixth, "the cause of a database's failover in the state"),
         new(FeatureLevel.Sixth, "the copies of replicated directories in the state"),
         new(FeatureLevel.Sixth, "planned moves in the state, which may go back to a node that stands by"),
         new(FeatureLevel.Sixth, "a group in a row of [CM_REPLICATION]", d => d.Replications.Any(r => r.Group != "")),

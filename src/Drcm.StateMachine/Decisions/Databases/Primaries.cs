@@ -27,7 +27,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         if (primary is null || OwnerOf(topology, slot) != primary)
         {
             return new ReplicaObstacle(
-                $"{node} does not have the primary of {first}",
+                Of(first)?.FaultOf(node) ?? $"{node} does not have the primary of {first}",
                 $"{node} becomes the primary of {first}",
                 new Cause(CauseCode.Primary, node, Of: first.ToString())
             );

@@ -187,6 +187,10 @@ internal static class ReplicatedDatabases
         || state.Voters.Count(v => v != node && state.Nodes.GetValueOrDefault(v)?.Status == NodeStatus.Up)
             >= state.Majority;
 
+    /// <summary>Nodes of an earlier release would not store the fault, and get another state.</summary>
+    private static ClusterEvent ForLevel(ClusterEvent decided, int level) =>
+        level < FeatureLevel.Sixth && decided is DatabaseTakeoverBegun begun ? begun with { Fault = "" } : decided;
+
     private static void Decide(Plan plan, DatabaseView view, SlotId slot)
     {
         var name = slot.Resource.Nickname;
@@ -203,7 +207,7 @@ internal static class ReplicatedDatabases
         else if (StopDatabase.Holds(plan, database, view, slot))
             return;
         else if (DatabaseDecider.Next(database, view) is { } next)
-            plan.Emit(next.Event, next.Reason);
+            plan.Emit(ForLevel(next.Event, plan.State.Level), next.Reason);
         else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why)
             plan.Refuse(why, slot);
     }

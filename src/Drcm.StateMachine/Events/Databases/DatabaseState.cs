@@ -34,6 +34,9 @@ public sealed record DatabaseState(string Name)
     /// <summary>When the takeover of a switchover began; null: the newest one was none. Only outages use it.</summary>
     public DateTimeOffset? HandedOverAt { get; init; }
 
+    /// <summary>The cause of the newest unplanned takeover; null: there was none. No decision depends on it.</summary>
+    public PrimaryFault? Fault { get; init; }
+
     /// <summary>The ordered switchover; null: the primary stays where it is. Once the takeover has begun, the leader
     /// prefers the switchover's target.</summary>
     public Switchover? Move { get; init; }
@@ -93,4 +96,12 @@ public sealed record DatabaseState(string Name)
     /// <summary>The node that has the primary, or is about to get it. What runs together with the database belongs
     /// there.</summary>
     public NodeId PrimaryNode => AwaitsPrimary && Move is { } move ? move.Node : Last.Node;
+
+    /// <summary>The fault by which a node has lost the primary in the newest takeover; null: it has not.</summary>
+    internal string? FaultOf(NodeId node) =>
+        Fault is { } fault
+        && fault.Node == node
+        && fault.After == Promotions.ElementAtOrDefault(Promotions.Length - (AwaitsPrimary ? 1 : 2))?.At
+            ? fault.Why
+            : null;
 }

@@ -18,6 +18,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Longest name of a copy. PostgreSQL truncates a longer <c>application_name</c>.</summary>
     public const int CopyCharsMax = 63;
 
+    /// <summary>Longest <see cref="LastWords"/>, because the reports of all databases have to fit into a datagram.
+    /// </summary>
+    public const int LastWordsCharsMax = 120;
+
     /// <summary><see cref="ReplicaOrder.Entry"/> of the newest order that the node has read. The following flags are
     /// about it.</summary>
     public LogIndex Entry { get; init; }
@@ -93,6 +97,18 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>The server reloads none of its settings, because a file has an error, or it would refuse drcm a new
     /// session. Such a replica could not detach for a takeover.</summary>
     public bool IgnoresSettings { get; init; }
+
+    /// <summary>The server's program was replaced on the disk, as by an update. Until its restart, the server may fail
+    /// to load libraries, also the one with which a replica connects.</summary>
+    public bool HasReplacedProgram { get; init; }
+
+    /// <summary>A primary that has stopped unasked: the line of its log that says why; empty: there is none.</summary>
+    public string LastWords { get; init; } = "";
+
+    /// <summary>A clause in the past tense about a primary that has stopped.</summary>
+    /// <param name="server">Its name.</param>
+    public string Stopped(string server) =>
+        LastWords.Length > 0 ? $"{server} stopped (its log says: {LastWords})" : $"{server} stopped";
 
     /// <summary>The newest start of the server has failed.</summary>
     public bool FailsToStart { get; init; }
@@ -173,6 +189,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && (IsLate, IsHandingOver) == (other.IsLate, other.IsHandingOver)
         && (RecoveryLeft, WasUnmanaged, Age) == (other.RecoveryLeft, other.WasUnmanaged, other.Age)
+        && (HasReplacedProgram, LastWords) == (other.HasReplacedProgram, other.LastWords)
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())

@@ -41,6 +41,7 @@ internal static class DatabaseRecords
             {
                 TakeoverAt = context.Index,
                 HungFor = e.Delay,
+                Fault = e.Fault.Length > 0 ? new(e.After, database.Last.Node, context.At, e.Fault) : database.Fault,
                 HandedOverAt = state.Level >= FeatureLevel.Fifth && database.Move is not null ? context.At : null,
             }
         );

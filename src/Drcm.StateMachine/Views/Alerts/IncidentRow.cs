@@ -137,6 +137,20 @@ internal sealed record IncidentRow(
                     ),
                 e => e.Of("has a replica again that can take over")
             ),
+            IncidentKind.Failover => new(
+                Warning,
+                Takeover,
+                n =>
+                    new(
+                        "Find the cause in the logs of the database and of the kernel on that node, or it may happen "
+                            + "again. Unlogged tables may be empty now.",
+                        [n.KindStatus, $"drcm audit --outages --resource {n.Resource} --since 2h"]
+                    ),
+                e => e.Passed
+            )
+            {
+                IsRepeated = false,
+            },
             IncidentKind.RemoteBehind => new(
                 Warning,
                 30,

@@ -66,6 +66,9 @@ public sealed record DatabaseLine(
     /// <summary>The backups as the primary reports them; null without a primary, or without pgBackRest.</summary>
     public BackupState? Backups { get; init; }
 
+    /// <summary>The newest failover that nobody had planned; null if none is known.</summary>
+    public FailoverLine? LastFailover { get; init; }
+
     /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They
     /// raise no alert.</summary>
     public ImmutableArray<string> Doubts
@@ -106,9 +109,25 @@ public sealed record DatabaseLine(
             Doubts = [.. DatabaseDoubts.Of(seen, state)],
             IsListTooShort = seen.IsListTooShort,
             WhyHeld = view.IsMaintained ? Maintenance.Why(state, seen.Slot) : null,
+            LastFailover = FailoverLine.Of(database),
             MovesTo = database?.Move?.Node.Value,
             RemoteDelayMs = view.Remote.IsEmpty ? null : (long)row.RemoteDelay.TotalMilliseconds,
         };
+    }
+}
+
+/// <summary>An unplanned loss of a primary.</summary>
+/// <param name="From">The node that had the primary.</param>
+/// <param name="To">The node that was promoted next, which may be the same; null if none has been yet.</param>
+/// <param name="Why">The cause, as a clause.</param>
+public sealed record FailoverLine(DateTimeOffset At, string From, string? To, string Why)
+{
+    internal static FailoverLine? Of(DatabaseState? database)
+    {
+        if (database?.Fault is not { } fault)
+            return null;
+        var next = database.Promotions.FirstOrDefault(promotion => promotion.At > fault.After);
+        return new(fault.At, fault.Node.Value, next?.Node.Value, fault.Why);
     }
 }
 
@@ -140,7 +159,11 @@ public sealed record CopyLine(
     /// <summary>The settings that wait for a restart of its server, as a list for people; null if none does.</summary>
     public string? PendingRestart { get; init; }
 
-    /// <summary>True if one of them is a limit that only a stop of the primary lowers.</summary>
+    /// <summary>True if its server still runs a program that was replaced on the disk.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasReplacedProgram { get; init; }
+
+    /// <summary>True if a pending setting is a limit that only a stop of the primary lowers.</summary>
     [JsonPropertyName("lowers")]
     public bool HasLowerLimit { get; init; }
 
@@ -182,6 +205,8 @@ public sealed record CopyLine(
         )
         {
             PendingRestart = report?.Settings?.Pending is [_, ..] pending ? pending : null,
+            // The restart is refused until all nodes are upgraded, and an upgrade waits for the health.
+            HasReplacedProgram = report?.HasReplacedProgram == true && state.Level >= FeatureLevel.Sixth,
             IsRemote = seen.IsRemote(node),
             IsNeighbour =
                 seen.State is { } known && node != known.Last.Node && seen.IsNeighbour(node) && seen.HasOtherSite,

@@ -77,6 +77,9 @@ internal static class Verbs
         ["full"] = (run, words) => Copies(run, words, copy => copy.Fill(true)),
         ["emptied"] = (run, words) => Copies(run, words, copy => copy.Fill(false)),
         ["hang"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHung = true, IsUnable = true })),
+        ["last-words"] = (run, words) =>
+            Copies(run, words, copy => copy.Say(r => r with { LastWords = "out of memory" })),
+        ["update"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { HasReplacedProgram = true })),
         ["disk-waits"] = (run, words) =>
             Copies(run, words, copy => copy.Say(r => r with { Age = TimeSpan.FromSeconds(1) })),
         ["answer"] = (run, words) =>

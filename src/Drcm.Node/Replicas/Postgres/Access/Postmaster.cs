@@ -14,6 +14,7 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     private const int PortLine = 3;
     private const int SocketLine = 4;
     private const int AddressLine = 5;
+    private const string Deleted = " (deleted)";
 
     /// <summary>SIGUSR1, with which the processes of a server wake each other.</summary>
     private const int WakeSignal = 10;
@@ -73,6 +74,13 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             .Read(() => File.ReadAllText($"/proc/{Id}/cmdline"), "")
             .Split('\0')
             .Contains($"config_file={files.OwnSettings}");
+
+    /// <summary>Whether another file has taken the place of the server's program, as in an update of its package. The
+    /// kernel marks the link to a program that is no longer on the disk (proc_pid_exe(5)).</summary>
+    public bool HasReplacedProgram() =>
+        BestEffort.Read(() => new FileInfo($"/proc/{Id}/exe").LinkTarget, null) is { } program
+        && program.EndsWith(Deleted, StringComparison.Ordinal)
+        && File.Exists(program[..^Deleted.Length]);
 
     /// <summary>The systemd unit of the distribution that has started the server; null: there is none.</summary>
     public string? Unit() => Units().FirstOrDefault(u => u.StartsWith("postgresql", StringComparison.Ordinal));

@@ -309,13 +309,18 @@ internal sealed class FollowOrders(
         while (true)
         {
             var primary = context.Addresses(order.Primary);
-            var stream = new ReplicaStream(context, postgres.Settings) { Work = orderWork };
+            var stream = new ReplicaStream(context, postgres.Settings)
+            {
+                Work = orderWork,
+                MayRestart = RunsReplacedProgram,
+            };
             // Forgetting the primary makes the next step write the connection's settings again.
             if (context.LacksSlot || !File.Exists(context.Files.OwnPassword))
                 orderWork.ReportedProgress = orderWork.ReportedProgress with { FollowedPrimary = null };
             if (orderWork.ReportedProgress.FollowedPrimary != primary)
                 await stream.ConnectAsync(primary, postgres.Server, cancellationToken);
-            if (await stream.WaitUntilAcceptsSessionsAsync(primary, postgres, orderWork, cancellationToken))
+            var obstacle = await stream.WaitUntilAcceptsSessionsAsync(primary, postgres, orderWork, cancellationToken);
+            if (obstacle is null)
             {
                 postgres.RewindMarker.Remove();
                 orderWork.ReportedProgress = orderWork.ReportedProgress with
@@ -329,24 +334,40 @@ internal sealed class FollowOrders(
                     await localSession.GetAsync(cancellationToken),
                     cancellationToken
                 );
-                if (
-                    await stream.WaitUntilStreamingAsync(
-                        primary,
-                        localSession,
-                        postgres.ReplayPauses,
-                        orderWork.SetWaitReason,
-                        cancellationToken
-                    )
-                )
-                    break;
+                obstacle = await stream.WaitUntilStreamingAsync(
+                    primary,
+                    localSession,
+                    postgres.ReplayPauses,
+                    orderWork.SetWaitReason,
+                    cancellationToken
+                );
             }
-            context.Notice(
-                $"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead"
+            if (obstacle is null)
+                return;
+            await (
+                obstacle == StreamObstacle.WalRemoved ? CopyAllAsync(order, cancellationToken) : StopReplacedAsync()
             );
-            await KeepRewindOrReplaceAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
-            postgres.HistoryCheck.IsComparedWithPrimary = true;
             await stream.StartAsync(primary, postgres.Server, cancellationToken);
+            maintenance.MayStart = false;
         }
+    }
+
+    private async Task CopyAllAsync(Follow order, CancellationToken cancellationToken)
+    {
+        context.Notice(
+            $"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead"
+        );
+        await KeepRewindOrReplaceAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
+        postgres.HistoryCheck.IsComparedWithPrimary = true;
+    }
+
+    private bool RunsReplacedProgram() =>
+        !maintenance.IsOn && postgres.Server.Running is { IsPrimary: false } server && server.HasReplacedProgram();
+
+    private Task StopReplacedAsync()
+    {
+        context.Notice($"{context.Database}: the replica restarts: its program was replaced, and it receives no WAL");
+        return postgres.StopAtOnceAsync();
     }
 
     /// <summary>Stops receiving WAL, and publishes its final end, from which the leader chooses the next primary.

@@ -17,6 +17,9 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// second.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
 
+    /// <summary>The same for a server whose program was replaced. Commits may wait for its restart.</summary>
+    private static readonly TimeSpan ReplacedAskInterval = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a first connection waits for its slot. A near primary makes it in that time. With a far one,
@@ -39,6 +42,10 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// <summary>Tells whether this is the first connection after a takeover
     /// (<see cref="WorkState.IsFirstConnection"/>), which waits only briefly for its slot; null: it is not.</summary>
     public WorkState? Work { get; init; }
+
+    /// <summary>Whether a restart is the remedy if the primary accepts this node and no WAL arrives. A server whose
+    /// program was replaced may be unable to load the library of its receiver.</summary>
+    public Func<bool> MayRestart { get; init; } = () => false;
 
     private string SlotName => ReplicaSlots.Of(context.StateFile.Stored.Name);
 
@@ -75,9 +82,9 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     /// <summary>Waits until the replica accepts sessions, for which it may first need more WAL. Meanwhile, the primary
     /// is asked what the replica receives.</summary>
-    /// <returns>False: the primary has removed WAL that the replica needs.</returns>
+    /// <returns>Null: it has happened.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
-    public async Task<bool> WaitUntilAcceptsSessionsAsync(
+    public async Task<StreamObstacle?> WaitUntilAcceptsSessionsAsync(
         PrimaryAddress primary,
         OwnServer postgres,
         WorkState orderWork,
@@ -94,27 +101,27 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
             if (postgres.RunningOrThrow.IsStopping)
                 throw new DatabaseException("PostgreSQL is shutting down");
             await Task.Delay(PollInterval, context.Time, cancellationToken);
-            if (context.Time.GetElapsedTime(askedPrimaryAt) < AskInterval)
+            if (!IsDue(askedPrimaryAt))
                 continue;
-            var isWalRemoved = await IsWalRemovedAsync(
+            var obstacle = await FindObstacleAsync(
                 primary,
                 session => closedStream.FindNeededPositionAsync(session, cancellationToken),
                 orderWork.SetWaitReason,
                 cancellationToken
             );
             closedStream.Report();
-            if (isWalRemoved)
-                return false;
+            if (obstacle is not null)
+                return obstacle;
             askedPrimaryAt = context.Time.GetTimestamp();
         }
-        return true;
+        return null;
     }
 
     /// <summary>Waits until the replica receives WAL.</summary>
     /// <param name="reportWaitReason">Receives why it does not, and what helps.</param>
-    /// <returns>False: the primary has removed WAL that the replica needs.</returns>
+    /// <returns>Null: it has happened.</returns>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
-    public async Task<bool> WaitUntilStreamingAsync(
+    public async Task<StreamObstacle?> WaitUntilStreamingAsync(
         PrimaryAddress primary,
         LocalSession localSession,
         ReplayHolds replayPauses,
@@ -127,8 +134,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         {
             var session = await localSession.GetAsync(cancellationToken);
             if ((await ServerFacts.TakeAsync(session, primary, context.Receiver, cancellationToken)).IsStreaming)
-                return true;
-            if (context.Time.GetElapsedTime(askedPrimaryAt) >= AskInterval)
+                return null;
+            if (IsDue(askedPrimaryAt))
             {
                 // The process that replays is also the one that starts a receiver.
                 await replayPauses.EndAsync(session, cancellationToken);
@@ -136,14 +143,15 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
                 var position = WalText.Position(await session.OneAsync(NeededPositionQuery, cancellationToken));
                 if (
                     position is not null
-                    && await IsWalRemovedAsync(
+                    && await FindObstacleAsync(
                         primary,
                         _ => Task.FromResult(position),
                         reportWaitReason,
                         cancellationToken
                     )
+                        is { } obstacle
                 )
-                    return false;
+                    return obstacle;
                 askedPrimaryAt = context.Time.GetTimestamp();
             }
             await Task.Delay(PollInterval, context.Time, cancellationToken);
@@ -164,6 +172,10 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         settings.Follow(primary, context.StateFile.Stored.Name, SlotName, setting);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
+
+    private bool IsDue(long askedAt) =>
+        context.Time.GetElapsedTime(askedAt) is var passed
+        && (passed >= AskInterval || (passed >= ReplacedAskInterval && MayRestart()));
 
     private void WriteSettings(PrimaryAddress primary)
     {
@@ -198,8 +210,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     }
 
     /// <param name="findNeededPosition">Gives the position at which the replica waits; null: it does not.</param>
-    /// <returns>Whether the primary has removed the WAL at that position.</returns>
-    private async Task<bool> IsWalRemovedAsync(
+    /// <returns>Null: drcm can only wait.</returns>
+    private async Task<StreamObstacle?> FindObstacleAsync(
         PrimaryAddress primary,
         Func<ISqlSession, Task<long?>> findNeededPosition,
         Action<string> reportWaitReason,
@@ -214,11 +226,13 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
                 cancellationToken
             );
             if (await findNeededPosition(session) is not { } position)
-                return false;
+                return null;
             if (SlotName.Length > 0)
                 await ReplicaSlots.PrepareAsync(session, SlotName, cancellationToken);
             if (!await PrimaryWal.IsCompleteFromAsync(session, position, cancellationToken))
-                return true;
+                return StreamObstacle.WalRemoved;
+            if (MayRestart())
+                return StreamObstacle.ReplacedProgram;
             reportWaitReason(
                 $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; "
                     + $"see {ServerLog.PathOf(context.Files)}"
@@ -230,6 +244,16 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
             if (Work is not null && e is { IsTimeout: false, IsFull: false })
                 Work.IsFirstConnection = false;
         }
-        return false;
+        return null;
     }
+}
+
+/// <summary>What keeps a replica from receiving WAL, and drcm can mend.</summary>
+internal enum StreamObstacle
+{
+    /// <summary>The primary has removed WAL that the replica needs.</summary>
+    WalRemoved,
+
+    /// <inheritdoc cref="ReplicaStream.MayRestart"/>
+    ReplacedProgram,
 }

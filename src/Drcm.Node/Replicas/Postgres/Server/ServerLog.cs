@@ -10,6 +10,9 @@ internal sealed class ServerLog
 {
     private const string Collected = "stderr ";
 
+    /// <summary>The most that is read, at the end of a file. In a crash, each session may add a few lines.</summary>
+    private const int BytesMax = 1 << 20;
+
     private readonly DatabaseFiles _files;
     private readonly Dictionary<string, long> _ends;
 
@@ -35,6 +38,9 @@ internal sealed class ServerLog
     /// <returns>Why a reload has left TLS as it was; null: none has. The next start would fail.</returns>
     public string? WhyNoTls() => Find(ServerMessages.WhyNoTls);
 
+    /// <returns>The message with which the end of a running server began; null: there is none.</returns>
+    public string? WhyStopped() => Find(ServerMessages.WhyStopped);
+
     private string? Find(Func<string[], string?> read) =>
         Paths().Select(path => FindIn(path, read)).FirstOrDefault(r => r is not null);
 
@@ -45,7 +51,9 @@ internal sealed class ServerLog
             () =>
             {
                 using var log = _files.Owner.Read(() => new StreamReader(path));
-                log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
+                var (former, length) = (_ends.GetValueOrDefault(path), log.BaseStream.Length);
+                // A file that has become shorter was rotated.
+                log.BaseStream.Position = Math.Max(former <= length ? former : 0, length - BytesMax);
                 return read(TerminalCodes.Without(log.ReadToEnd()).Split('\n'));
             },
             null

@@ -32,6 +32,15 @@ internal static partial class ServerMessages
             ? $"TLS: {After(OfServer(), lines[(next - 1)..])}"
             : null;
 
+    /// <summary>The first message that ends the whole server; null: there is none. Only English is recognized.
+    /// </summary>
+    public static string? WhyStopped(string[] lines) =>
+        WithoutData(Array.FindAll(lines, Stop().IsMatch))
+            .Select(line => Stop().Match(line))
+            .FirstOrDefault(match => match.Success)
+            ?.Groups["why"]
+            .Value.Trim();
+
     /// <summary>The server's messages about itself, with user data and secrets removed. Errors of clients quote their
     /// data, and are left out. Logged statements are masked from their first string literal on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
@@ -72,6 +81,16 @@ internal static partial class ServerMessages
         matchTimeoutMilliseconds: 10_000
     )]
     private static partial Regex Hint();
+
+    /// <summary>A panic, the crash of a process, or a signal to stop. The message follows the first severity of its
+    /// line, so that a logged statement is not taken for one.</summary>
+    [GeneratedRegex(
+        @"^(?!\t)((?!:  ).)*(PANIC:  (\w{5}: )?(?<why>.*)|LOG:  (\w{5}: )?"
+            + @"(?<why>received \w+ shutdown request|[^:]*\(PID \d+\) was terminated by signal .*))",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
+    private static partial Regex Stop();
 
     /// <summary>The answer to clients that connect during the start.</summary>
     [GeneratedRegex(

@@ -22,6 +22,7 @@ internal static class BeginTakeover
             new DatabaseTakeoverBegun(database.Name, database.Last.At)
             {
                 Delay = view.Of(database.Last.Node) is { IsHung: true } ? view.HangTimeout : default,
+                Fault = FaultOf(database, view),
             },
             $"{why}: its replicas report how much they have{DatabaseView.LostSlotsClause(view.Of(database.Last.Node))}"
         );
@@ -52,6 +53,26 @@ internal static class BeginTakeover
         return database.Move is { } move
             ? $"{last.Node} has stopped {database.FullName}, so that {move.Node} takes over"
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
+    }
+
+    /// <summary>The same in the past tense, for what is read later; empty: the takeover is planned.</summary>
+    private static string FaultOf(DatabaseState database, DatabaseView view)
+    {
+        var node = database.Last.Node;
+        var server = $"{database.Server} on {node}";
+        if (!view.Up.Contains(node))
+            return view.Parting.Contains(node) ? "" : $"{node} went down";
+        return view.Of(node) switch
+        {
+            null => $"{server} did not find its data",
+            { IsHung: true } report => $"{server} hung{(report.IsStuck ? ", probably on a disk" : "")}",
+            { LacksTablespace: true } => $"{server} lost a tablespace",
+            { IsUnable: true } => $"{server} ran out of room on its disk",
+            { WasUnmanaged: true } => $"{server} was made a primary by hand",
+            var report when report.Copy != database.Last.Copy => $"{server} had other data than at its promotion",
+            _ when database.Move is not null => "",
+            var report => report.Stopped(server),
+        };
     }
 
     /// <summary>A clause that says that the last primary hangs.</summary>

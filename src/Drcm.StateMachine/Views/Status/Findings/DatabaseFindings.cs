@@ -37,8 +37,12 @@ public static class DatabaseFindings
             var slots = FindingWords.Slots(status, slot => slot.Resource == line.Database);
             if (WorstOf(status, line, slots) is { } worst)
                 yield return worst;
+            if (line.LastFailover is { } failover && (status.At - failover.At).Duration() <= FlapDetector.Window)
+                yield return Failover(line, failover, slots);
             if (line.WhyNoPrimary is not null)
                 continue;
+            if (ReplacedProgram(line) is { } replaced)
+                yield return replaced;
             foreach (var doubt in line.Doubts)
                 yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
             foreach (var behind in RemoteBehind(status, line))
@@ -71,10 +75,53 @@ public static class DatabaseFindings
             : null;
 
     /// <summary>The command that restarts all servers of the database.</summary>
-    public static string RestartOf(DatabaseLine line) =>
+    public static string RestartOf(DatabaseLine line) => $"{RestartOfReplica(line)} --all";
+
+    /// <summary>Null: each server runs the program that is installed.</summary>
+    public static Finding? ReplacedProgram(DatabaseLine line)
+    {
+        ImmutableArray<string> nodes = [.. line.Copies.Where(copy => copy.HasReplacedProgram).Select(c => c.Node)];
+        if (nodes.IsEmpty)
+            return null;
+        const string Risk = "may fail to load its libraries";
+        var remedy =
+            nodes is [var only] && only != line.Primary
+                ? $"run {RestartOfReplica(line)} on {only}"
+                : $"run {RestartOf(line)}";
+        var what = $"The program of {line.Database} was replaced on {Words.List(nodes)}";
+        return new(HealthLevel.Degraded, "restart-needed", nodes, $"{what}, so the running server {Risk}", remedy)
+        {
+            Incidents = nodes.Select(node => new Incident(
+                IncidentKind.CheckBad,
+                node,
+                null,
+                $"{line.Database} needs a restart on {node}",
+                $"Its program was replaced, so the running server {Risk}; {remedy}"
+            )),
+        };
+    }
+
+    private static string RestartOfReplica(DatabaseLine line) =>
         ResourceId.TryParse(line.Database, out var id)
-            ? id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all")
+            ? id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)}")
             : "";
+
+    /// <summary>The cluster has mended it, so it does not change the health. But its cause may still be there.
+    /// </summary>
+    private static Finding Failover(DatabaseLine line, FailoverLine failover, ImmutableArray<string> slots)
+    {
+        var (at, from, to, why) = failover;
+        var what =
+            to is null ? $"{line.Database} has lost its primary on {from}"
+            : to == from ? $"{line.Database} had to start again on {from}"
+            : $"{line.Database} failed over from {from} to {to}";
+        return new(HealthLevel.Good, "failover", slots, $"{what} within the last hour, because {why}")
+        {
+            Incidents = slots
+                .Take(1)
+                .Select(slot => new Incident(IncidentKind.Failover, slot, at, what, why) { Others = [from] }),
+        };
+    }
 
     private static Finding? WorstOf(ClusterStatus status, DatabaseLine line, ImmutableArray<string> slots)
     {

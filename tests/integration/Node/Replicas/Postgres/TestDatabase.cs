@@ -32,7 +32,7 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     private TestDatabase(TemporaryDirectory directory, DatabaseFiles files) => (_directory, Files) = (directory, files);
 
-    public DatabaseFiles Files { get; }
+    public DatabaseFiles Files { get; set; }
 
     public DatabaseServer Server => new(Files);
 

@@ -5,6 +5,20 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
 
 public sealed class ServerMessagesTests
 {
+    [Theory]
+    [InlineData("PANIC:  could not write to file", "could not write to file")]
+    [InlineData("LOG:  00000: received fast shutdown request", "received fast shutdown request")]
+    [InlineData("LOG:  statement: select 1 -- PANIC:  private", "server process (PID 7) was terminated by signal 6")]
+    public void WhyStopped_SeveralMessages_IsTheFirstThatEndsTheServer(string first, string why) =>
+        Assert.Equal(
+            why,
+            ServerMessages.WhyStopped([
+                $"2027-01-05 10:00:00 UTC [7] {first}",
+                "2027-01-05 10:00:00 UTC [1] LOG:  server process (PID 7) was terminated by signal 6",
+                "2027-01-05 10:00:00 UTC [1] LOG:  database system is shut down",
+            ])
+        );
+
     /// <summary>After the cause, a client is told that the server is starting.</summary>
     [Theory]
     [InlineData("FATAL:", "DETAIL:", "HINT:", "FATAL:  the database system is starting up")]
