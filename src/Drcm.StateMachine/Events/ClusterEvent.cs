@@ -97,6 +97,17 @@ public sealed record ResourceStarted(SlotId Slot, LogIndex Token, Incarnation In
 public sealed record ResourceRepaired(SlotId Slot, LogIndex Token, Incarnation Incarnation)
     : ClusterEvent(SlotEventTypes.ResourceRepaired);
 
+/// <summary>A started slot had ended, and runs again without a start by drcm. Only outages use it.</summary>
+/// <param name="Number">Counts the restarts under this token and incarnation, so that each is recorded once.</param>
+/// <param name="Lasted">How long it did not run.</param>
+public sealed record ResourceRestarted(
+    SlotId Slot,
+    LogIndex Token,
+    Incarnation Incarnation,
+    int Number,
+    TimeSpan Lasted
+) : ClusterEvent(SlotEventTypes.ResourceRestarted);
+
 /// <summary>The slot is stopped under this token, and will never run under it again (O10). Frees the slot.</summary>
 public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation)
     : ClusterEvent(SlotEventTypes.ResourceStopped)

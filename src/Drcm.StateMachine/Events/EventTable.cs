@@ -101,6 +101,7 @@ internal static class EventTable
         ReplicaEventTypes.DataReplaced,
         ReplicaEventTypes.DatabaseRehearsed,
         ReplicaEventTypes.DatabaseRehearsalFailed,
+        SlotEventTypes.ResourceRestarted,
     ];
 
     private static readonly FrozenDictionary<string, EventType> ByName = All.ToFrozenDictionary(

@@ -204,4 +204,13 @@ internal static class SlotEventTypes
         (e, _) => new(null, e.Slot, e.Token.Value),
         FeatureLevel.Third
     );
+
+    /// <summary>Its detail has the milliseconds, from which the audit history takes the outage.</summary>
+    public static readonly EventType ResourceRestarted = Of<ResourceRestarted>(
+        "resource.restarted",
+        (ref f, e) =>
+            new(f.Slot(e?.Slot), f.Index(e?.Token), f.Run(e?.Incarnation), f.Number(e?.Number), f.Span(e?.Lasted)),
+        (e, _) => new(null, e.Slot, e.Token.Value, $"{(long)e.Lasted.TotalMilliseconds} ms"),
+        FeatureLevel.Sixth
+    );
 }

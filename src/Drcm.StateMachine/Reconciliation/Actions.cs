@@ -111,6 +111,10 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// <summary>For a monitor that has succeeded: the service had crashed, and systemd has restarted it.</summary>
     public bool HasCrashed { get; init; }
 
+    /// <summary>For a monitor that has succeeded: how long the resource did not run, until systemd or a script started
+    /// it again; null: it has run all the time.</summary>
+    public TimeSpan? WasDownFor { get; init; }
+
     /// <summary>For a start or monitor that has failed: the resource runs, but has failed several questions of its
     /// option <c>answers</c>.</summary>
     public bool IsUnanswered { get; init; }

@@ -188,6 +188,8 @@ public partial class Reconciler
     {
         if (result.Outcome == ActionOutcome.Succeeded)
         {
+            if (result.WasDownFor is { } time)
+                RecordsOf(resource.Id).ForEach(r => r.Restart = new((r.Restart?.Number ?? 0) + 1, time));
             if (result.HasCrashed)
                 Count(resource, action, "it crashed, and systemd restarted it", result, effects);
             resource.IsUnseen = resource.IsForgiven = false;

@@ -21,6 +21,8 @@ public partial class Reconciler
 
         public int Failures { get; set; }
 
+        public OutsideRestart? Restart { get; set; }
+
         /// <inheritdoc cref="SlotReport.OutSince"/>
         public DateTimeOffset? OutSince { get; set; }
 
@@ -117,6 +119,7 @@ public partial class Reconciler
                 {
                     IsConflict = record.IsConflict,
                     OutSince = record.OutSince,
+                    Restart = record.Restart,
                     Degraded = phase == RunPhase.Started ? resource?.Degraded : null,
                     WaitsFor = phase == RunPhase.Starting && resource is not null ? Awaited(resource, wanted) : null,
                     Halt = resource is null ? null : HaltOf(resource, phase),

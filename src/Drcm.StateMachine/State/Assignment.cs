@@ -48,6 +48,7 @@ internal static class Assignment
                     all.UsersTime(e.Slot.Resource, state.Level)
                 ),
                 FailuresCounted = 0,
+                RestartsCounted = 0,
                 HomeCopies = SlotState.NoCopies,
                 Stop = null,
                 Since = context.At,
@@ -106,6 +107,7 @@ internal static class Assignment
                 Token = context.Index,
                 HeldIdentity = identity,
                 FailuresCounted = 0,
+                RestartsCounted = 0,
                 LastFailure = e.Detail,
                 Since = context.At,
                 Reason = context.Reason,

@@ -378,6 +378,9 @@ public sealed record SlotState
     /// <summary>Highest failure number counted under the current token and incarnation.</summary>
     public int FailuresCounted { get; init; }
 
+    /// <summary>The same for restarts that drcm has not made.</summary>
+    public int RestartsCounted { get; init; }
+
     /// <summary>The newest failure's detail; empty if none since the last clear.</summary>
     public string LastFailure { get; init; } = "";
 

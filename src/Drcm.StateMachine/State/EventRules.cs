@@ -14,6 +14,7 @@ internal static class EventRules
             ResourceStopped e => ResourceReports.Stopped(state, context, e),
             ResourceFailed e => ResourceReports.Failed(state, e),
             ResourceRepaired e => ResourceReports.Repaired(state, e),
+            ResourceRestarted e => ResourceReports.Restarted(state, e),
             ResourceUnknown e => ResourceReports.Unknown(state, context, e),
 
             SlotAssigned e => Assignment.Assigned(state, context, e),

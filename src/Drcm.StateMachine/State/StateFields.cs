@@ -186,6 +186,7 @@ internal static class StateFields
             LastSite = f.HasMore(s.LastSite.Length > 0) ? f.Name(s.LastSite) : "",
             InterruptedOn = f.HasMore(s.InterruptedOn is not null) ? f.NodeOrNone(s.InterruptedOn) : null,
             Move = f.HasValue(s.Move is not null) ? f.Part(s.Move, Move) : null,
+            RestartsCounted = f.HasMore(s.RestartsCounted > 0) ? f.Number(s.RestartsCounted) : 0,
         };
     }
 

@@ -105,6 +105,7 @@ internal static class EventSamples
         new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero),
         ImmutableArray.Create(new NodeId("n2"), new NodeId("n3")),
         ImmutableArray.Create("mail:root"),
+        TimeSpan.FromMilliseconds(1500),
         LinkFault.NoCarrier,
         AddressTrouble.Claimed,
         new WalEnd(2, 0x3000148),
@@ -142,6 +143,7 @@ internal static class EventSamples
                 "[CM_SERVER]\nudpport = 53897\n",
                 "# ours\n[CM_SERVER]\n"
             ),
+            ["database.takeover_begun+fault"] = new DatabaseTakeoverBegun("shop", Token) { Fault = "n1 went down" },
             ["node.started+identity"] = new NodeStarted(Node, Run, "0e2f7a6c", "5f0c2a8e"),
             ["resource.failed+conflict"] = new ResourceFailed(Slot, Token, Run, 3, "answered by 02:00:00:00:00:07")
             {

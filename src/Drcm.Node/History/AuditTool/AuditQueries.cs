@@ -105,6 +105,20 @@ internal sealed class AuditQueries : IDisposable
             upTo
         );
 
+    /// <summary>The restarts that drcm has not made, in the entries between two indexes. Their owner is not set.
+    /// </summary>
+    public IEnumerable<OutageRow> Restarts(long after, long upTo) =>
+        _connection.Rows(
+            "select s.name, e.id / 2048, e.at_ms - cast(e.detail as integer), 0, 'repair', e.reason, e.id / 2048, "
+                + "e.at_ms, null from event_rows e cross join names s on s.id = e.slot "
+                + "where e.id >= ($1 + 1) * 2048 and e.id < ($2 + 1) * 2048 "
+                + "and e.event = (select id from names where name = 'resource.restarted') "
+                + "and e.is_effective order by e.id",
+            OutageRow.Of,
+            after,
+            upTo
+        );
+
     /// <summary>The scripts that this node ran for an assignment, and that ended between two times.</summary>
     public IEnumerable<RunRow> Runs(OwnershipRow owned, DateTimeOffset from, DateTimeOffset to) =>
         _connection.Rows(

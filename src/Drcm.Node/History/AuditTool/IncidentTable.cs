@@ -22,12 +22,13 @@ internal sealed class IncidentTable
     private readonly List<List<OutageLine>> _incidents = [];
     private readonly AuditQueries _history;
     private readonly ClientOutages _felt;
+    private readonly OutageLinks _links;
     private readonly ILookup<string, FailureRow> _failures;
 
     /// <param name="outages">Of slots and groups.</param>
     public IncidentTable(AuditQueries history, AuditSpan span, ClientOutages felt, IEnumerable<OutageLine> outages)
     {
-        (_history, _felt) = (history, felt);
+        (_history, _felt, _links) = (history, felt, new OutageLinks(history, felt));
         _failures = history
             .Failures(span.After, span.UpTo)
             .Where(f => f is { IsOfStart: true, IsRepaired: false })
@@ -73,11 +74,12 @@ internal sealed class IncidentTable
 
     /// <summary>After a pause, an operator has given another command, and what stops first belongs to what
     /// follows.</summary>
-    private static bool Fits(List<OutageLine> incident, OutageLine next)
+    private bool Fits(List<OutageLine> incident, OutageLine next)
     {
         var pause = next.Cause is "operator" or "stopped" ? TimeSpan.Zero : PauseMax;
         return incident.Exists(o => !(next.From - o.Until > (o.Why == next.Why ? PauseMax : pause)))
-            && (Effect(next) > 0 || incident.Find(o => Effect(o) == 0) is not { } lead || lead.Cause == next.Cause);
+            && (Effect(next) > 0 || incident.Find(o => Effect(o) == 0) is not { } lead || lead.Cause == next.Cause)
+            && incident.Exists(o => _links.AreLinked(o, next));
     }
 
     private static string Lasted(OutageLine outage) =>
@@ -105,18 +107,13 @@ internal sealed class IncidentTable
     /// <summary>The beginning of the event that explains more than the stop of any resource; null: none.</summary>
     private string? Origin(List<OutageLine> incident, OutageLine lead)
     {
-        if (lead.Cause is not ("operator" or "primary"))
+        if (lead.Cause != "operator")
             return null;
         var first = incident.Where(o => o.Cause != "check").Min(o => o.Index);
-        var before = _history.Effective(first - EntriesBefore, first);
-        var origin =
-            lead.Cause == "operator"
-                ? before.LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested")
-                : before.LastOrDefault(e =>
-                    e.Event == "database.takeover_begun"
-                    && incident.Exists(o => SlotId.TryParse(o.Slot, out var slot) && e.Resource == $"{slot.Resource}")
-                );
-        return origin is null or { Event: "cluster.start_requested" } ? null : origin.Reason.Split(": ")[0];
+        var origin = _history
+            .Effective(first - EntriesBefore, first)
+            .LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested");
+        return origin is { Event: "cluster.stop_requested" } ? origin.Reason.Split(": ")[0] : null;
     }
 
     /// <summary>A group stands for its members.</summary>

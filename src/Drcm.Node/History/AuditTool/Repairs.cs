@@ -1,7 +1,7 @@
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary>Adds the time in which a slot had failed on its owner to its stored outages. The slot stays started in the
-/// log meanwhile, so this time is found in the events and in the runs of scripts.</summary>
+/// <summary>Adds the time in which a slot had failed or ended on its owner to its stored outages. The slot stays
+/// started in the log meanwhile, so this time is found in the events and in the runs of scripts.</summary>
 internal sealed class Repairs
 {
     /// <summary>The cause of an outage that ended with a new start on the same node.</summary>
@@ -17,8 +17,12 @@ internal sealed class Repairs
     /// <summary>Most time from a failed monitor to the event. A second monitor confirms the first.</summary>
     private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(10);
 
+    /// <summary>Most time from a restart to the monitor that finds its crash in the journal.</summary>
+    private static readonly TimeSpan CrashLag = TimeSpan.FromSeconds(3);
+
     private readonly AuditQueries _history;
     private readonly ILookup<string, FailureRow> _failures;
+    private readonly ILookup<string, OutageRow> _restarts;
     private readonly long _after;
     private readonly long _upTo;
     private readonly long _loggedFrom;
@@ -34,11 +38,33 @@ internal sealed class Repairs
         _failures = history
             .Failures(span.After - EntriesAround, Math.Min(span.Before, history.Applied) + EntriesAround)
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
+        _restarts = history.Restarts(span.After, span.Before).ToLookup(r => r.Slot, StringComparer.Ordinal);
     }
 
     /// <param name="stored">The stored outages of the slot, in the order of the log.</param>
     /// <returns>All its outages, in the order of the log.</returns>
     public List<OutageRow> AddTo(string slot, IEnumerable<OutageRow> stored)
+    {
+        var all = WithFailures(slot, stored);
+        var known = all.ToArray();
+        foreach (var restart in _restarts[slot])
+        {
+            // A crash is also a failure, which is found when the resource runs again, or a monitor later.
+            var failure = Array.Find(known, o =>
+                o.Cause is Cause or "failures" && o.From >= restart.From && o.From <= restart.Until + CrashLag
+            );
+            if (failure is not null && all.Remove(failure))
+                all.Add(failure with { From = restart.From, Until = EndOf(failure, restart) });
+            else
+                all.Add(restart with { Owner = _history.NewestOwnership(slot, restart.FromIndex - 1)?.Owner });
+        }
+        return [.. all.OrderBy(o => o.FromIndex)];
+
+        static DateTimeOffset? EndOf(OutageRow failure, OutageRow restart) =>
+            failure.Until == failure.From ? restart.Until : failure.Until;
+    }
+
+    private List<OutageRow> WithFailures(string slot, IEnumerable<OutageRow> stored)
     {
         var all = stored.ToList();
         if (!_failures.Contains(slot))
@@ -64,7 +90,7 @@ internal sealed class Repairs
                     all[all.IndexOf(next)] = Joined(repair, next);
             }
         }
-        return [.. all.OrderBy(o => o.FromIndex)];
+        return all;
     }
 
     /// <summary>The assignment, and the outage that followed it, ended before the reported time. So its failures lead

@@ -34,6 +34,9 @@ internal static partial class MonotonicClock
         }
     }
 
+    /// <summary>The clock by which the kernel dates the start of a process.</summary>
+    public static TimeSpan SinceBoot => Read(ClockBoottime);
+
     /// <summary>Processor time that the calling thread has used.</summary>
     public static TimeSpan ThreadTime => Read(ClockThread);
 

@@ -41,6 +41,7 @@ internal sealed partial class ActionExecutor(
     private readonly UnfinishedActions _unfinished = new(groups);
 
     private readonly MainProcesses _main = new(self, groups, runner);
+    private readonly OutsideRestarts _restarts = new();
 
     private readonly UnitTriggers _triggers = new(runner);
 
@@ -128,10 +129,10 @@ internal sealed partial class ActionExecutor(
     /// does.</summary>
     public async Task<ActionResult> RunAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        var began = MonotonicClock.Now;
+        var (began, sinceBoot) = (MonotonicClock.Now, MonotonicClock.SinceBoot);
         var result = await ActAsync(request, cancellationToken);
         NodeMeters.Acted(request, result.Outcome, began);
-        return result;
+        return result with { WasDownFor = _restarts.Take(request.Resource.Id, sinceBoot) };
     }
 
     private async Task<ActionResult> ActAsync(ActionRequest request, CancellationToken cancellationToken)
@@ -349,8 +350,11 @@ internal sealed partial class ActionExecutor(
             return;
         // If nothing is found now, for example because systemd is slow to answer, the search is repeated after the next
         // monitor.
-        if (await _main.OfAsync(resource, Context(request), cancellationToken) is { Count: > 0 } processes)
-            Exits.Follow(resource.Id, processes, isAsked: !hasMonitor);
+        if (await _main.OfAsync(resource, Context(request), cancellationToken) is not { Count: > 0 } processes)
+            return;
+        if (request.Kind == ActionKind.Monitor && Exits.EndedAt(resource.Id) is { } endedAt)
+            _restarts.See(resource.Id, endedAt, processes, isUnit: groups.HomesOf(resource.Id).Count == 0);
+        Exits.Follow(resource.Id, processes, isAsked: !hasMonitor);
     }
 
     private static GroupWork WorkOf(ScriptAction action) =>

@@ -1,3 +1,4 @@
+using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Resources.Actions;
@@ -21,6 +22,7 @@ internal sealed class ExitMonitor<T> : IDisposable
 
     /// <summary>Ended processes of resources whose exit codes will be asked for.</summary>
     private readonly Dictionary<T, List<Descriptor>> _ended = [];
+    private readonly Dictionary<T, TimeSpan> _endedAt = [];
     private readonly Descriptor _wake = Posix.EventFd(0, Posix.CloseOnExec | Posix.NonBlocking);
     private Thread? _thread;
     private volatile bool _isEnding;
@@ -34,6 +36,14 @@ internal sealed class ExitMonitor<T> : IDisposable
     {
         lock (_lock)
             return _followed.ContainsKey(resource);
+    }
+
+    /// <summary>When a process of the last <see cref="Follow"/> ended, by <see cref="MonotonicClock.SinceBoot"/>; null:
+    /// none has.</summary>
+    public TimeSpan? EndedAt(T resource)
+    {
+        lock (_lock)
+            return _endedAt.TryGetValue(resource, out var at) ? at : null;
     }
 
     /// <param name="isAsked">True if <see cref="HasFailedAsync"/> will be called when the processes have ended.</param>
@@ -142,12 +152,14 @@ internal sealed class ExitMonitor<T> : IDisposable
             {
                 Remove(resource);
             }
+            _endedAt[resource] = MonotonicClock.SinceBoot;
         }
         Ended?.Invoke(resource);
     }
 
     private void Remove(T resource)
     {
+        _endedAt.Remove(resource);
         if (_followed.Remove(resource, out var processes))
             Close(processes);
     }

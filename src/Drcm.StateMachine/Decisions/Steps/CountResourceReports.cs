@@ -22,7 +22,7 @@ internal static class CountResourceReports
             foreach (var report in heard.Report.Slots)
             {
                 // Nearly all resources run as they should. The log knows that, unless the node is still starting some.
-                if (report is { Phase: RunPhase.Started, Failures: 0 } && !starting.Contains(id))
+                if (report is { Phase: RunPhase.Started, Failures: 0, Restart: null } && !starting.Contains(id))
                     continue;
                 if (plan.IsFull)
                     return;
@@ -39,6 +39,13 @@ internal static class CountResourceReports
             return;
         if (slot.Owner != node.Id || slot.Token != report.Token)
             return;
+        if (report.Restart is var (number, lasted) && number > slot.RestartsCounted)
+        {
+            plan.Emit(
+                new ResourceRestarted(slot.Id, slot.Token, node.Incarnation, number, lasted),
+                $"{slot.Id} ended on {node.Id}, and systemd, a script or an administrator started it again"
+            );
+        }
         if (report.Failures > slot.FailuresCounted && !IsEndedByConfiguration(plan.State, slot))
             Failed(plan, node, slot, report);
         switch (report.Phase)

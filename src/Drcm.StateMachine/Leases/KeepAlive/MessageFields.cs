@@ -172,6 +172,9 @@ internal static class MessageFields
                 ? f.Part(s?.Halt, static (ref f, h) => new Halt(f.Member(h?.Cause), f.Text(h?.Detail)))
                 : null,
             OutSince = f.HasValue(s?.OutSince is not null) ? f.Time(s?.OutSince) : null,
+            Restart = f.HasValue(s?.Restart is not null)
+                ? f.Part(s?.Restart, static (ref f, r) => new OutsideRestart(f.Number(r?.Number), f.Span(r?.Lasted)))
+                : null,
         };
 
     private static ResourceId Resource(ref StoredFields f, ResourceId r) =>

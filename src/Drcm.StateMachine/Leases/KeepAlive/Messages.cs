@@ -282,9 +282,17 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
     /// the lease, or before a last push. Null: the report has waited for neither.</summary>
     public DateTimeOffset? OutSince { get; init; }
 
+    /// <summary>The newest restart that drcm has not made; null: there was none under this token.</summary>
+    public OutsideRestart? Restart { get; init; }
+
     /// <summary>The resource does not run, because it failed. Its owner tries to start it again.</summary>
     public bool IsFailing => this is { Phase: RunPhase.Starting, Failures: > 0, WaitsFor: null, Halt: null };
 }
+
+/// <summary>systemd, a script or an administrator has started a resource again that had ended.</summary>
+/// <param name="Number">Counts the restarts of this incarnation under one token, from 1.</param>
+/// <param name="Lasted">How long the resource did not run.</param>
+public sealed record OutsideRestart(int Number, TimeSpan Lasted);
 
 /// <summary>A voter's promise: it acknowledges nothing to <paramref name="Node"/> in <paramref name="Round"/>
 /// (O2).</summary>

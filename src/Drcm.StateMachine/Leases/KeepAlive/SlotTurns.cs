@@ -48,6 +48,7 @@ internal sealed class SlotTurns
         + Encoding.UTF8.GetByteCount(slot.Slot.Home.Value)
         + Encoding.UTF8.GetByteCount(slot.Detail)
         + (slot.OutSince is null ? 0 : HeadBytes)
+        + (slot.Restart is null ? 0 : HeadBytes)
         + (slot.Degraded is null ? 0 : HeadBytes + Encoding.UTF8.GetByteCount(slot.Degraded))
         + (slot.WaitsFor is { } first ? HeadBytes + Encoding.UTF8.GetByteCount(first.Nickname) : 0)
         + (slot.Halt is { } halt ? HeadBytes + Encoding.UTF8.GetByteCount(halt.Detail) : 0);

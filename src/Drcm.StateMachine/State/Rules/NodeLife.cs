@@ -15,7 +15,13 @@ internal static class NodeLife
         var isNewBoot = node.BootId.Length > 0 && node.BootId != e.BootId;
         var changed = OwnedBy(state, e.Node)
             .Select(s =>
-                isNewBoot ? SlotChanges.Freed(Maintenance.GivenUp(state, s), context) : s with { FailuresCounted = 0 }
+                isNewBoot
+                    ? SlotChanges.Freed(Maintenance.GivenUp(state, s), context)
+                    : s with
+                    {
+                        FailuresCounted = 0,
+                        RestartsCounted = 0,
+                    }
             );
         var isReplaced = node.Identity.Length > 0 && e.Identity.Length > 0 && node.Identity != e.Identity;
         var started = node with

@@ -58,6 +58,11 @@ internal static class ResourceReports
         : slot.IsInRepair ? SlotChanges.Put(state, slot with { IsInRepair = false })
         : $"{e.Slot} has not failed since its start";
 
+    public static Outcome Restarted(ClusterState state, ResourceRestarted e) =>
+        WhyStale(state, e.Slot, e.Token, e.Incarnation, out var slot) is { } why ? why
+        : e.Number > slot.RestartsCounted ? SlotChanges.Put(state, slot with { RestartsCounted = e.Number })
+        : $"restart {e.Number} of {e.Slot} is counted already";
+
     public static Outcome Unknown(ClusterState state, EventContext context, ResourceUnknown e)
     {
         if (WhyStale(state, e.Slot, e.Token, e.Incarnation, out var slot) is { } why)

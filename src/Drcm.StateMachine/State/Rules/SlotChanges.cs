@@ -14,6 +14,7 @@ internal static class SlotChanges
             HeldIdentity = "",
             ReleaseBudget = TimeSpan.Zero,
             FailuresCounted = 0,
+            RestartsCounted = 0,
             HomeCopies = SlotState.NoCopies,
             Since = context.At,
             Reason = context.Reason,

@@ -100,6 +100,36 @@ public sealed class ClientOutageTests : IDisposable
     }
 
     [Fact]
+    public void Outages_SystemdRestartsIt_CountOnceWithOrWithoutACrash()
+    {
+        _log = new ShopLog(FeatureLevel.Sixth);
+        _log.Restart(105, Service, lasted: 5);
+        _log.Restart(203, Service, lasted: 3);
+        _log.Fail(205, Service);
+        _log.Repair(205, Service);
+
+        Assert.Equal(
+            [$"{Address} 100-105 repair {Service}", $"{Address} 200-203 repair {Service}"],
+            Outages("--resource=ip:shop")
+        );
+    }
+
+    [Fact]
+    public void Report_UnrelatedResourcesFailAtOnce_EachHasItsRow()
+    {
+        _log = new ShopLog(FeatureLevel.Third);
+        _log.Fail(100, Mail);
+        _log.Fail(101, "service:proxy@n1");
+        _log.Revoke(102, CauseCode.Primary, Address, Service);
+        _file.Project(_log.Entries);
+
+        Assert.Equal(
+            ["service:mail@n1", "ip:proxy@n1, service:proxy@n1", "group:shop, cron:shop@n1"],
+            Print("--outages").TrimEnd().Split('\n').Skip(3).Select(row => row.Split("  ")[^1].Split(": ")[0])
+        );
+    }
+
+    [Fact]
     public void Outages_RepairWhoseEndIsUnknown_IsListedAsThat()
     {
         _log.Fail(100, Mail);

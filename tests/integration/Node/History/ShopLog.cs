@@ -106,6 +106,12 @@ internal sealed class ShopLog
     public void Repair(double second, string slot) =>
         At(second, new ResourceRepaired(this[slot].Id, this[slot].Token, Run));
 
+    public void Restart(double second, string slot, double lasted)
+    {
+        var (id, token, number) = (this[slot].Id, this[slot].Token, this[slot].RestartsCounted + 1);
+        At(second, new ResourceRestarted(id, token, Run, number, TimeSpan.FromSeconds(lasted)));
+    }
+
     public void Revoke(double second, CauseCode cause, params string[] slots) =>
         Commit(
             second,
@@ -127,7 +133,10 @@ internal sealed class ShopLog
     }
 
     public void At(double second, params ClusterEvent[] events) =>
-        Commit(second, [.. events.Select(e => new ReasonedEvent(e, EventNames.Of(e)))]);
+        Commit(second, [.. events.Select(e => new ReasonedEvent(e, ReasonOf(e)))]);
+
+    private static string ReasonOf(ClusterEvent e) =>
+        e is ResourceFailed failed ? $"{failed.Slot} failed" : EventNames.Of(e);
 
     private void Commit(double second, ImmutableArray<ReasonedEvent> events)
     {

@@ -82,6 +82,19 @@ public sealed class ProcessEndTests : IDisposable
         await StopAsync(web);
     }
 
+    [Fact]
+    public async Task OneOfTwoProcessesEnds_IsNoRestart()
+    {
+        var file = _bench.Directory["helper"];
+        var web = _bench.Service($"sleep 600 & echo $! >{file}.main; sleep 600 & echo $! >{file}", "exit 0", "exit 0");
+        await _bench.RunAsync(web, ActionKind.Start);
+        Kill("helper");
+        Assert.Equal(web.Id, await _ended.Reader.ReadAsync(Test));
+
+        Assert.Null((await _bench.RunAsync(web, ActionKind.Monitor)).WasDownFor);
+        Kill("helper.main");
+    }
+
     /// <summary>The process of the service is not found after the start, but by a later monitor.</summary>
     [Fact]
     public async Task ProcessIsFoundByALaterMonitor_ItsEndIsTold()
