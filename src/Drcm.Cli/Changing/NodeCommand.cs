@@ -41,6 +41,10 @@ internal static class NodeCommand
         var (node, end) = (NameOrSite(), new EndOptions());
         var (gap, loss) = (OperatorAction.AcceptGap(), OperatorAction.AcceptLoss());
         var force = OperatorAction.Force("a start is known to fail, or the node's reboot would end the quorum");
+        var votes = new Option<bool>("--hand-over-votes")
+        {
+            Description = "if a reboot of the node would end the quorum, let the remaining nodes take over the votes",
+        };
         var command = new Command(
             "standby",
             "move the node's resources to other nodes and start none there until it is activated; it still votes"
@@ -50,6 +54,7 @@ internal static class NodeCommand
             gap,
             loss,
             force,
+            votes,
         };
         end.AddTo(command);
         return command.Moving(
@@ -59,6 +64,9 @@ internal static class NodeCommand
                 var request = end.Limit(
                     parsed,
                     new NodeStandbyRequest(name, parsed.GetValue(gap), parsed.GetValue(loss), parsed.GetValue(force))
+                    {
+                        HandsOverVotes = parsed.GetValue(votes),
+                    }
                 );
                 return request with { Node = await NodenameAsync(client, name, cancellationToken) };
             }

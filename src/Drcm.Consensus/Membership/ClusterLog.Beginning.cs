@@ -55,6 +55,7 @@ public sealed partial class ClusterLog
             var looking = _looking.Next;
             if (Current is FollowedLog following)
             {
+                await DropFormerLogAsync();
                 await following.RefreshPositionAsync(_stop.Token);
             }
 
@@ -237,7 +238,7 @@ public sealed partial class ClusterLog
                 () =>
                     _timeout.IsAsked || voter.NewestListIndex > seen
                         ? NewVoter(_options.Members, null)
-                        : NewLearnerInPlaceOfVoter(),
+                        : NewLearnerAfterRemoval(),
                 _stop.Token
             );
         }

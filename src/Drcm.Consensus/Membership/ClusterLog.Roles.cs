@@ -28,6 +28,13 @@ public sealed partial class ClusterLog
         long? firstTerm = null
     )
     {
+        // A node that joins again begins with a new log. Any other stored log is opened.
+        if (joinFloor is not null)
+        {
+            DropFormerLog();
+        }
+
+        _hasFormerLog = false;
         LogDirectory.Prepare(_options.Directory, Generation.Directory);
         _met = new(_options.Files, RaftDirectory);
         var options = _options.OfVoter(members, joinFloor) with
@@ -99,9 +106,15 @@ public sealed partial class ClusterLog
         HealthChanged?.Invoke();
     }
 
+    private FollowedLog NewLearnerInPlaceOfVoter()
+    {
+        SetLogAside();
+        return NewLearnerWithoutMembers();
+    }
+
     /// <summary>Puts the log of the former voter aside. It is no longer used, but the newest such log is kept for
     /// people.</summary>
-    private FollowedLog NewLearnerInPlaceOfVoter()
+    private void SetLogAside()
     {
         var aside = Path.Combine(Path.GetFullPath(_options.Directory), AsideDirectory);
         if (Directory.Exists(aside))
@@ -112,6 +125,11 @@ public sealed partial class ClusterLog
         }
 
         Directory.Move(RaftDirectory, aside);
+        _hasFormerLog = false;
+    }
+
+    private FollowedLog NewLearnerWithoutMembers()
+    {
         lock (_peersSync)
         {
             _members = new Dictionary<string, IPEndPoint>();

@@ -67,6 +67,7 @@ internal static class OperatorCommands
                 AcceptsGap = r.AcceptsGap,
                 AcceptsLoss = r.AcceptsLoss,
                 IsForced = r.IsForced,
+                HandsOverVotes = r.HandsOverVotes,
             }),
             NodeActivateRequest r => OfNode(r, r.Node, node => new Activate(node)),
             ResourceMoveRequest r => ReadMove(r),

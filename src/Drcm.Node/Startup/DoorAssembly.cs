@@ -20,6 +20,10 @@ internal static class DoorAssembly
                 request,
                 new DoorView(loop.State, loop.IsUpToDate, loop.GenerationNumber, log.NewestMembers.Select(m => m.Name))
             );
+        // A daemon that still reads old entries does not know what the configuration says about it.
+        log.MayReturn = () =>
+            !loop.IsRemoved
+            && (!loop.IsUpToDate || loop.State.Definition?.Nodes.Any(n => n.Id == identity.Id && n.IsVoter) != false);
         log.Door.Refused = refusal =>
         {
             if (door.IsNews(refusal, loop.GenerationNumber))

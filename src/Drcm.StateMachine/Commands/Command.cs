@@ -61,7 +61,11 @@ public abstract record MovingCommand : WishCommand
 }
 
 /// <param name="Node">A node, or <c>site:NAME</c>; see <see cref="NamedNodes"/>.</param>
-public sealed record SetStandby(NodeId Node) : MovingCommand;
+public sealed record SetStandby(NodeId Node) : MovingCommand
+{
+    /// <summary>The remaining nodes take the votes over, if a reboot would otherwise end the quorum.</summary>
+    public bool HandsOverVotes { get; init; }
+}
 
 /// <param name="Node">A node, or <c>site:NAME</c>; see <see cref="NamedNodes"/>.</param>
 public sealed record Activate(NodeId Node) : Command;

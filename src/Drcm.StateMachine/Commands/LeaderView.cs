@@ -94,6 +94,9 @@ public sealed record LeaderView
     /// <summary>Members of the log as its leader knows them; null: not known, nothing is changed.</summary>
     public ImmutableSortedSet<NodeId>? LogMembers { get; init; }
 
+    /// <summary>A change of <see cref="LogMembers"/> has begun, and its result is not known yet.</summary>
+    public bool IsChangingMembers { get; init; }
+
     /// <summary>Nodes that acknowledge the leader's keep-alives now, voters or not; null: not known.</summary>
     public ImmutableSortedSet<NodeId>? Acknowledging { get; init; }
 

@@ -71,6 +71,8 @@ public static class Upgrade
             return [NeedsAll.Sentence];
         if (command is SwitchCluster && report?.Level < FeatureLevel.Fourth)
             return [NeedsAll.Sentence];
+        if (command is SetStandby { HandsOverVotes: true } && report?.Level < FeatureLevel.Sixth)
+            return [NeedsAll.Sentence];
         if (command is not Configure configure || DefinitionText.Read(configure.Definition, out _) is not { } read)
             return [];
         var level = Math.Max(state.Level, report?.Level ?? FeatureLevel.First);

@@ -102,6 +102,7 @@ internal static class EventTable
         ReplicaEventTypes.DatabaseRehearsed,
         ReplicaEventTypes.DatabaseRehearsalFailed,
         SlotEventTypes.ResourceRestarted,
+        NodeEventTypes.VoteHandoverChanged,
     ];
 
     private static readonly FrozenDictionary<string, EventType> ByName = All.ToFrozenDictionary(

@@ -139,6 +139,13 @@ internal static class NodeEventTypes
         FeatureLevel.Fourth
     );
 
+    public static readonly EventType VoteHandoverChanged = Of<VoteHandoverChanged>(
+        "voter.handover",
+        (ref f, e) => new(f.Node(e?.Node), f.Member(e?.Step)),
+        (e, _) => new(e.Node, Detail: Words.Of(e.Step)),
+        FeatureLevel.Sixth
+    );
+
     public static readonly EventType NodeRemained = Of<NodeRemained>(
         "node.remained",
         (ref f, e) => new(f.Node(e?.Node)),

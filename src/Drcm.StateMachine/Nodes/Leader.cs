@@ -229,6 +229,7 @@ internal sealed class Leader(
             HasWatched = pair.HasWatched,
             LostGeneration = lease.View.Histories.Lost,
             LogMembers = Members.Members,
+            IsChangingMembers = Members.IsRunning,
             Acknowledging = lease.View.Acknowledging(now),
             LeadingFor = now - _leadingSince!.Value,
             UpFor = _clocks.UpFor(now),

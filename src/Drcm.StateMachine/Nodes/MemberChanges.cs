@@ -16,6 +16,8 @@ internal sealed class MemberChanges(INodeEffects effects)
     /// <summary>The members of the log according to this node's engine; null: unknown yet.</summary>
     public ImmutableSortedSet<NodeId>? Members { get; private set; }
 
+    public bool IsRunning => _running is not null;
+
     /// <returns>True: the members have changed.</returns>
     public bool Follow(ImmutableSortedSet<NodeId> members)
     {

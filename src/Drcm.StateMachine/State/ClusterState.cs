@@ -226,6 +226,9 @@ public sealed record NodeState
     /// since. The log cannot record its own shutdown then, so its absence counts as one.</summary>
     public bool IsStranded { get; init; }
 
+    /// <summary>Whether other nodes vote in place of this one for a while.</summary>
+    public VoteHandover Handover { get; init; }
+
     /// <summary>The node's recent unplanned deaths; null if it never had one.</summary>
     public Deaths? Deaths { get; init; }
 

@@ -52,6 +52,7 @@ internal static class EventRules
             NodeJoined e => VoterChanges.Joined(state, e),
             NodeLeft => "a node leaves with the configuration (O14)",
             VoterAdded e => VoterChanges.Added(state, context, e),
+            VoteHandoverChanged e => VoterChanges.HandedOver(state, e),
             VoterRemoved e => VoterChanges.Removed(state, context, e),
 
             ClusterConfigured e => Configuring.Apply(state, context, e),

@@ -92,6 +92,7 @@ internal static class StateFields
             SetAside = f.HasMore(n.SetAside.Count > 0)
                 ? f.Rows(n.SetAside, static d => d.Path, SetAsideData.Fields)
                 : n.SetAside,
+            Handover = f.HasMore(n.Handover != VoteHandover.None) ? f.Member<VoteHandover>(n.Handover) : default,
         };
     }
 

@@ -139,6 +139,64 @@ public sealed class ClusterLogTests
         await UntilAsync(cluster[taken], l => l.Role == LogRole.Voter, limit.Token);
     }
 
+    /// <summary>b and c are a majority of cm.cfg. They boot while the only member is off.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Voters_MostAreTakenOutAndBoot_BeginASecondClusterOnlyWithoutTheirLogs(bool keepsLog)
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a", "b", "c"]) { MayReturn = keepsLog };
+        await cluster.StartAsync(limit.Token, cluster.Names);
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of three", limit.Token), limit.Token);
+        string[] leavers = ["c", "b"];
+        foreach (var name in leavers)
+        {
+            await cluster.RemoveAsync(name, limit.Token);
+            await cluster.AllHaveAsync(await cluster.AppendAsync($"without {name}", limit.Token), limit.Token);
+        }
+
+        foreach (var name in cluster.Names)
+        {
+            await cluster.StopAsync(name);
+        }
+
+        await cluster.StartAsync(limit.Token, leavers);
+        if (!keepsLog)
+        {
+            await cluster.LeaderAsync(limit.Token);
+            return;
+        }
+
+        Assert.All(leavers, name => Assert.True(cluster[name].Tip.Index > 0));
+        await cluster.StartAsync(limit.Token, "a");
+        await cluster.AllHaveAsync(await cluster.AppendAsync("of one", limit.Token), limit.Token);
+        foreach (var name in leavers)
+        {
+            await cluster.AddAsync(name, limit.Token);
+            await UntilAsync(cluster[name], l => l.Role == LogRole.Voter, limit.Token);
+        }
+
+        await cluster.StopAsync("a");
+        await cluster.AllHaveAsync(await cluster.AppendAsync("needs both", limit.Token), limit.Token);
+    }
+
+    [Fact]
+    public async Task Voter_TakenOutAndThenGivenUp_SetsItsLogAsideOnlyThen()
+    {
+        using var limit = new Limit();
+        await using var cluster = new NodeCluster(["a", "b", "c"]) { MayReturn = true };
+        await cluster.StartAsync(limit.Token, cluster.Names);
+        await cluster.RemoveAsync("c", limit.Token);
+        await cluster.AllHaveAsync(await cluster.AppendAsync("without it", limit.Token), limit.Token);
+        var aside = Path.Combine(cluster.DirectoryOf("c"), "raft.removed");
+        Assert.False(Directory.Exists(aside));
+
+        cluster.MayReturn = false;
+
+        await UntilAsync(cluster["c"], _ => Directory.Exists(aside), limit.Token);
+    }
+
     [Fact]
     public async Task Voter_BeganAloneAndIsTakenOut_FollowsAndBeginsNoOtherCluster()
     {

@@ -11,6 +11,9 @@ internal sealed class NodeCluster(string[] voters, params string[] learners)
 {
     public ShiftedClock Clock { get; } = new();
 
+    /// <inheritdoc cref="ClusterLog.MayReturn"/>
+    public bool MayReturn { get; set; }
+
     public async Task StartAsync(CancellationToken cancellationToken, params IEnumerable<string> names) =>
         await Task.WhenAll(names.Select(n => StartAsync(n, "", cancellationToken)));
 
@@ -41,7 +44,10 @@ internal sealed class NodeCluster(string[] voters, params string[] learners)
                     Clock = Clock,
                 },
                 NullLogger.Instance
-            ),
+            )
+            {
+                MayReturn = () => MayReturn,
+            },
             cancellationToken
         );
 

@@ -111,6 +111,7 @@ internal static class EventSamples
         new WalEnd(2, 0x3000148),
         SyncList.Of(["n2.1", "n3.1"], 1),
         ReplacementGround.Confirmed,
+        VoteHandover.Done,
         new SetAsideData(
             "www",
             "/srv/größer",

@@ -110,6 +110,7 @@ internal static class FaultVerbs
             ["slow-start"] = (20, 5000, (w, h, s) => h.Machine.SlowUntil = w.Now + s.Duration),
             ["set-clock"] = (20, 20000, (_, h, s) => h.SetWallClock(TimeSpan.FromMilliseconds(s.Number - 10000))),
             ["standby"] = (15, 1, (w, h, _) => Ask(w, new SetStandby(h.Id))),
+            ["hand-over"] = (0, 1, (w, h, _) => Ask(w, new SetStandby(h.Id) { HandsOverVotes = true })),
             ["activate"] = (20, 1, (w, h, _) => Ask(w, new Activate(h.Id))),
             ["move"] = (40, 50, (w, h, s) => Ask(w, new RequestMove(SlotOf(w, s), h.Id))),
             ["unmove"] = (10, 50, (w, _, s) => Ask(w, new RequestMove(SlotOf(w, s), null))),

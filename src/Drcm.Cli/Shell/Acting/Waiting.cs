@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 
@@ -183,5 +184,6 @@ internal sealed class Waiting
     /// restart.</summary>
     private bool IsKnown(ClusterStatus status, long index) =>
         status.Cluster.Applied >= index
+        && status.Nodes.All(n => n.Handover != VoteHandover.Ordered)
         && status.Nodes.Where(n => _goals.Any(g => g.Node == n.Name)).All(n => n.Applied >= index);
 }

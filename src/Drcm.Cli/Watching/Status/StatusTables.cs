@@ -249,6 +249,7 @@ internal static class StatusTables
     {
         var kind = node switch
         {
+            { Handover: VoteHandover.Done, IsVoter: false } => node.IsWitness ? "witness, no vote" : "no vote",
             { IsWitness: true, IsVoter: false, ShallVote: true } => "witness, no vote yet",
             { IsWitness: true } => "witness",
             { IsVoter: true, ShallVote: false } => "voter, going",

@@ -109,6 +109,7 @@ public static class FeatureTable
         ),
         new(FeatureLevel.Sixth, "the number of a slot's restarts in the state"),
         new(FeatureLevel.Sixth, "the cause of a database's failover in the state"),
+        new(FeatureLevel.Sixth, "votes that are handed over"),
         new(FeatureLevel.Sixth, "the copies of replicated directories in the state"),
         new(FeatureLevel.Sixth, "planned moves in the state, which may go back to a node that stands by"),
         new(FeatureLevel.Sixth, "a group in a row of [CM_REPLICATION]", d => d.Replications.Any(r => r.Group != "")),

@@ -36,7 +36,8 @@ internal static class Membership
 
     /// <summary>The leader resigns now. An election follows, during which nothing can start.</summary>
     public static bool IsLeaderLeaving(ClusterState state, LeaderView view) =>
-        !Topology.Of(state.Definition!).WantedVoters.Contains(view.Self)
+        view.LogMembers is not null
+        && (VoteHandovers.ResignsFirst(state, view) || !VoteHandovers.Wanted(state, view).Contains(view.Self))
         && Next(state, view).Step is { Kind: MembershipStepKind.GiveUpLeadership };
 
     /// <summary>Nodes that are up and have applied the log up to an index. The event in the log names them as
@@ -57,8 +58,10 @@ internal static class Membership
 
     private static IEnumerable<MembershipStep> Wanted(ClusterState state, LeaderView view)
     {
-        var wanted = Topology.Of(state.Definition!).WantedVoters;
+        var wanted = VoteHandovers.Wanted(state, view);
         var members = view.LogMembers!;
+        if (VoteHandovers.ResignsFirst(state, view))
+            yield return Removal(view, view.Self);
         foreach (var node in state.Nodes.Values.Where(n => n.IsReplaced))
             yield return Renewal(state, members, node.Id);
         var known = wanted.Where(n => state.Nodes.TryGetValue(n, out var node) && !node.IsReplaced).ToArray();

@@ -18,7 +18,8 @@ internal static class MembershipRules
                 ?? WhyNoMajority(state, view, state.Voters.Add(step.Node)),
             MembershipStepKind.RemoveVoter => WhyUnread(state, view)
                 ?? WhyNoMajority(state, view, state.Voters.Remove(step.Node)),
-            MembershipStepKind.RemoveFromLog => WhyNoMajority(state, view, view.LogMembers!.Remove(step.Node)),
+            MembershipStepKind.RemoveFromLog => VoteHandovers.WhyStillReading(state, view, step.Node)
+                ?? WhyNoMajority(state, view, view.LogMembers!.Remove(step.Node)),
             MembershipStepKind.GiveUpLeadership => WhyKeepLeading(state, view, step.Node),
             MembershipStepKind.Rejoin => null,
         };
@@ -67,7 +68,8 @@ internal static class MembershipRules
     /// <summary>A leader that has left the configuration receives no keep-alives any more. It cannot know which nodes
     /// are alive, so it must not stay leader. Handing the leadership over removes no member.</summary>
     private static string? WhyKeepLeading(ClusterState state, LeaderView view, NodeId leader) =>
-        state.Voters.Contains(leader) ? WhyNoMajority(state, view, state.Voters.Remove(leader))
+        VoteHandovers.ResignsFirst(state, view) ? null
+        : state.Voters.Contains(leader) ? WhyNoMajority(state, view, state.Voters.Remove(leader))
         : Topology.Of(state.Definition!).Nodes.ContainsKey(leader)
             ? WhyNoMajority(state, view, view.LogMembers!.Remove(leader))
         : null;

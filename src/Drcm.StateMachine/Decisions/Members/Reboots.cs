@@ -6,44 +6,81 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Members;
 
-/// <summary>Whether the quorum survives a reboot of nodes. A standby announces one, so it is refused otherwise.
-/// </summary>
+/// <summary>Whether the quorum survives a reboot of nodes. A standby announces one, so it is refused otherwise, unless
+/// the remaining nodes take the votes over (<see cref="VoteHandovers"/>).</summary>
 /// <param name="reports">Empty: only the state is known.</param>
 internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports)
 {
+    private const string Option = "--hand-over-votes";
+
+    private ImmutableSortedSet<NodeId> Configured => Topology.Of(state.Definition!).WantedVoters;
+
+    /// <summary>The voters, and the nodes that may still be members of the log, or are about to be.</summary>
+    private ImmutableSortedSet<NodeId> Counted =>
+        state.Voters.Union(
+            Configured.Where(n =>
+                state.Nodes[n].Handover is var step
+                && (step == VoteHandover.Ordered || (step == VoteHandover.None && IsPresent(n)))
+            )
+        );
+
     /// <summary>Null: the quorum survives, or no other node could use it.</summary>
-    public Refusal? Refused(ImmutableArray<NodeId> nodes)
+    public Refusal? Refused(SetStandby command)
     {
-        if (state.Definition is not { } definition || !definition.Nodes.Any(n => MayRun(n) && !nodes.Contains(n.Id)))
+        var nodes = NamedNodes.Of(state, command.Node.Value);
+        if (!IsQuorumAtRisk(nodes))
             return null;
-        if (KeepsQuorum(state.Voters, nodes))
+        var (names, left) = (Words.List(nodes), Remaining(nodes));
+        if (IsUnderWay(nodes))
+            return new(RefusalCode.NotYet, $"the votes are still being handed over, so do not reboot {names} yet");
+        if (command.HandsOverVotes && MayHandOver(nodes))
             return null;
-        var wanted = Topology.Of(definition).WantedVoters;
-        var missing = state.Voters.Union(wanted).Except(nodes).Where(n => !IsPresent(n) || !state.Voters.Contains(n));
-        string[] away = [.. missing.Select(n => $"{n} {WhyAway(n) ?? "does not vote yet"}")];
-        var left = state.Voters.Except(nodes).Count(IsPresent);
+        var missing = state.Voters.Union(Configured).Except(nodes).Except(left);
+        string[] away = [.. missing.Select(n => $"{n} {WhyAway(n) ?? WhyNoVote(n)}")];
         var cause = away.Length > 0 ? $", because {Words.List(away)}" : "";
-        var remedy = away.Length > 0 ? "wait until drcm status shows all voters as up" : "add a witness first";
+        var remedy = away.Length > 0 ? "bring a voter back first" : "add a witness first";
+        var further =
+            MayHandOver(nodes) ? $", or let {Words.List(left)} continue without the others: add {Option}"
+            : command.HandsOverVotes && !left.IsEmpty && left.All(IsWitness) ? ". A witness never votes alone"
+            : command.HandsOverVotes && state.Level < FeatureLevel.Sixth
+                ? $". {Option} needs a newer release on every node"
+            : "";
         return new(
             RefusalCode.NotYet,
-            $"a reboot of {Words.List(nodes)} would end the quorum, and exclusive resources would stop on all nodes: "
-                + $"{left} of {state.Voters.Count} voters would be left{cause}; {remedy}"
+            $"a reboot of {names} would end the quorum, and exclusive resources would stop on all nodes: "
+                + $"{left.Count} of {state.Voters.Count} voters would be left{cause}; {remedy}{further}"
         );
     }
 
-    private static bool MayRun(NodeDefinition node) => node is { IsActive: true, IsWitness: false };
+    /// <summary>The nodes that have to hand their votes over before a reboot: those that are away, and the rebooted
+    /// ones if that is not enough. Empty: that is not needed, or not possible.</summary>
+    public ImmutableSortedSet<NodeId> Leavers(ImmutableArray<NodeId> nodes)
+    {
+        if (!IsQuorumAtRisk(nodes) || !MayHandOver(nodes))
+            return [];
+        var away = Configured.Except(Configured.Where(IsPresent));
+        var isEnough = KeepsQuorum(state.Voters.Except(away), nodes) && KeepsQuorum(Counted.Except(away), nodes);
+        return isEnough ? away : away.Union(nodes.Where(Configured.Contains));
+    }
+
+    /// <summary>The voters that stay while these nodes reboot.</summary>
+    public ImmutableSortedSet<NodeId> Remaining(ImmutableArray<NodeId> nodes) =>
+        [.. state.Voters.Except(nodes).Where(n => IsPresent(n) && state.Nodes[n].Handover == VoteHandover.None)];
 
     /// <summary>One node of a pair continues alone after the shutdown of the other (T4).</summary>
-    private bool KeepsQuorum(ImmutableSortedSet<NodeId> voters, ImmutableArray<NodeId> nodes) =>
+    public bool KeepsQuorum(ImmutableSortedSet<NodeId> voters, ImmutableArray<NodeId> nodes) =>
         !nodes.Any(n => voters.Contains(n) && IsPresent(n))
         || voters.Except(nodes).Count(IsPresent) * 2 > voters.Count - (Pairs.IsWanted(state) ? 1 : 0);
 
-    private bool IsPresent(NodeId id) => WhyAway(id) is null;
+    public bool IsPresent(NodeId id) => WhyAway(id) is null;
+
+    public bool IsWitness(NodeId id) => Topology.Of(state.Definition!).Nodes.GetValueOrDefault(id)?.IsWitness == true;
 
     /// <summary>Why the quorum cannot rely on the node; null: it can.</summary>
-    private string? WhyAway(NodeId id)
+    public string? WhyAway(NodeId id)
     {
-        var node = state.Nodes[id];
+        if (!state.Nodes.TryGetValue(id, out var node))
+            return "has left the cluster";
         var heard = CurrentReports.Of(reports, node);
         return node.Status == NodeStatus.Pending ? "has not come up yet"
             : node.Status == NodeStatus.Down ? "is down"
@@ -54,4 +91,20 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
                 ? "has trouble of its own"
             : null;
     }
+
+    private bool IsQuorumAtRisk(ImmutableArray<NodeId> nodes) =>
+        state.Definition is { } definition
+        && definition.Nodes.Any(n => n is { IsActive: true, IsWitness: false } && !nodes.Contains(n.Id))
+        && !(KeepsQuorum(state.Voters, nodes) && KeepsQuorum(Counted, nodes));
+
+    private bool IsUnderWay(ImmutableArray<NodeId> nodes) =>
+        Leavers(nodes) is { IsEmpty: false } leavers && leavers.All(n => state.Nodes[n].Handover != VoteHandover.None);
+
+    private bool MayHandOver(ImmutableArray<NodeId> nodes) =>
+        state.Level >= FeatureLevel.Sixth
+        && !Pairs.IsWanted(state)
+        && !Remaining(nodes).Intersect(Configured).All(IsWitness);
+
+    private string WhyNoVote(NodeId id) =>
+        state.Nodes[id].Handover == VoteHandover.None ? "does not vote yet" : "has no vote while it stands by";
 }

@@ -69,7 +69,7 @@ internal sealed record FailbackVerdict(
         if (NotYetRunning(state, running) is { } used)
             return new FailbackVerdict(Cause: null, Awaited: $"{used} runs on {home}");
         // While the log makes it a member, nothing can be committed for a moment. The slots would run nowhere.
-        if (state.Pair is { IsSolo: true } && Pairs.IsWanted(state) && !state.Voters.Contains(home))
+        if (VoterChanges.IsSecondToCome(state, home))
             return new FailbackVerdict(Cause: null, Awaited: $"{home} votes again");
         var policy = running.Slots[0].Resource.Failback;
         var name = running.Names is [var one] ? one : running.Slots[0].Id.ToString();

@@ -14,10 +14,7 @@ internal static class Standbys
     {
         var until = command.End?.Until;
         var nodes = Find(plan, command.Node);
-        if (
-            !command.IsForced
-            && new Reboots(plan.State, command.Reports).Refused([.. nodes.Select(node => node.Id)]) is { } noQuorum
-        )
+        if (!command.IsForced && new Reboots(plan.State, command.Reports).Refused(command) is { } noQuorum)
         {
             plan.Refuse(noQuorum);
             return;
@@ -30,7 +27,8 @@ internal static class Standbys
         var placement = Placement.Of(trial.State, LeaderView.Blind with { Reports = command.Reports });
         if (changed is [])
         {
-            RefuseRepeated(plan, placement, nodes);
+            if (!VoteHandovers.Order(plan, command))
+                RefuseRepeated(plan, placement, nodes);
             return;
         }
         var departures = changed.SelectMany(node => Departure.From(placement, node.Id)).ToArray();
@@ -47,6 +45,7 @@ internal static class Standbys
         }
         foreach (var node in nodes)
             _ = TrySet(plan, node, until, [.. departures.Where(departure => departure.Running.Owner == node.Id)]);
+        _ = VoteHandovers.Order(plan, command);
         plan.NoteRefusals();
         MoveRisks.Warn(risks, plan);
     }

@@ -11,6 +11,7 @@ internal static class ChangeVoters
 {
     public static void Run(Plan plan, LeaderView view)
     {
+        VoteHandovers.Follow(plan, view);
         var (step, waiting) = Membership.Next(plan.State, view);
         foreach (var (about, sentence) in waiting)
             plan.Refuse(sentence, about);

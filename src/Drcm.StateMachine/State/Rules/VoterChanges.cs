@@ -31,6 +31,18 @@ internal static class VoterChanges
         return state with { Voters = state.Voters.Remove(e.Node), VotersAt = context.Index };
     }
 
+    /// <summary>Changes no voter, only which nodes are to vote.</summary>
+    public static Outcome HandedOver(ClusterState state, VoteHandoverChanged e)
+    {
+        if (!state.Nodes.TryGetValue(e.Node, out var node))
+            return $"{e.Node} is not a node of this cluster";
+        if (e.Step == VoteHandover.Done && (node.Handover != VoteHandover.Ordered || state.Voters.Contains(e.Node)))
+            return $"{e.Node} has not just handed its vote over";
+        if (node.Handover == e.Step)
+            return $"the handover of the vote of {e.Node} is at this step already";
+        return state.With(node with { Handover = e.Step });
+    }
+
     /// <summary>Accepts the node with its new spool. The promises in the old spool no longer count.</summary>
     public static Outcome Joined(ClusterState state, NodeJoined e)
     {
@@ -60,6 +72,17 @@ internal static class VoterChanges
             ? $"{node} has not reported the voters of index {state.VotersAt}"
             : null;
     }
+
+    /// <summary>Whether the node is to become the second voter, after a solo generation or a handover.</summary>
+    public static bool IsSecondToCome(ClusterState state, NodeId node) =>
+        !state.Voters.Contains(node)
+        && (
+            (state.Pair is { IsSolo: true } && Pairs.IsWanted(state))
+            || (
+                state is { Level: >= FeatureLevel.Sixth, Voters.Count: 1 }
+                && Topology.Of(state.Definition!).WantedVoters.Contains(node)
+            )
+        );
 
     /// <summary>A node that is up and has not reported what a change waits for; null: every node has.</summary>
     public static NodeId? Unread(ClusterState state, ImmutableArray<NodeId> reportedBy) =>

@@ -73,6 +73,10 @@ public sealed record NodeLine(
     /// time.</summary>
     public bool ShallVote { get; init; } = IsVoter;
 
+    /// <inheritdoc cref="NodeState.Handover"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public VoteHandover Handover { get; init; }
+
     /// <inheritdoc cref="NodeState.IsStranded"/>
     public bool IsStranded { get; init; }
 

@@ -38,6 +38,10 @@ internal static class Commands
                 Job = new($"upgrade on {node}", new(node), run.Cluster.State.Nodes[new(node)].Incarnation),
             },
             ["standby", var node] => Completion.Of(new SetStandby(new(node)), run.Cluster.State, run.Cluster.View()),
+            [.. var wish, "--hand-over-votes"] when Parse(run, wish) is SetStandby command => command with
+            {
+                HandsOverVotes = true,
+            },
             ["activate", var node] => new Activate(new(node)),
             ["move", var slot] => new RequestMove(run.Slot(slot), null),
             ["move", var slot, var node] => new RequestMove(run.Slot(slot), new(node)),

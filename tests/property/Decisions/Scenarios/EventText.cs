@@ -48,6 +48,7 @@ internal static class EventText
             RestartRequested e => $" {e.Slot} on {e.Node}",
             VoterAdded e => $" {e.Node} after={e.After}",
             KeyRotationAdvanced e => $" {e.Step} {e.Fingerprint}",
+            VoteHandoverChanged e => $" {e.Node} {e.Step.ToString().ToLowerInvariant()}",
             VoterRemoved e => $" {e.Node} after={e.After}",
             TimingSettled e => $" after={e.After}",
             QuorumSoloArmed e => $" after={e.After} by={string.Join(',', e.ReportedBy)}",

@@ -11,7 +11,11 @@ public sealed record NodeStandbyRequest(
     bool AcceptsGap = false,
     bool AcceptsLoss = false,
     bool IsForced = false
-) : ExpiringRequest(ControlProtocol.NodeStandby);
+) : ExpiringRequest(ControlProtocol.NodeStandby)
+{
+    /// <inheritdoc cref="SetStandby.HandsOverVotes"/>
+    public bool HandsOverVotes { get; init; }
+}
 
 /// <summary>A request to end the standby of a node.</summary>
 public sealed record NodeActivateRequest(string? Node) : ControlRequest(ControlProtocol.NodeActivate);

@@ -95,7 +95,10 @@ public static partial class RequestCodec
                 wire.AcceptsGap,
                 wire.AcceptsLoss,
                 wire.IsForced
-            ),
+            )
+            {
+                HandsOverVotes = wire.HandsOverVotes,
+            },
             ControlProtocol.NodeActivate => new NodeActivateRequest(wire.Node),
             ControlProtocol.ConfirmDown => new ConfirmDownRequest(wire.Node, wire.Reason),
             ControlProtocol.NodeInvite => new NodeInviteRequest(wire.At, wire.Until),

@@ -74,6 +74,7 @@ public static partial class RequestCodec
                 AcceptsGap = r.AcceptsGap,
                 AcceptsLoss = r.AcceptsLoss,
                 IsForced = r.IsForced,
+                HandsOverVotes = r.HandsOverVotes,
             },
             NodeActivateRequest r => wire with { Node = r.Node },
             ConfirmDownRequest r => wire with { Node = r.Node, Reason = r.Reason },

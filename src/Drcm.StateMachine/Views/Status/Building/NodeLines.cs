@@ -105,6 +105,7 @@ internal static class NodeLines
             IsTooOld = heard?.Report.Level < seen.State.Level,
             Site = node.Site.Length > 0 ? node.Site : null,
             ShallVote = node.IsVoter,
+            Handover = state?.Handover ?? default,
             IsStranded = state?.IsStranded == true,
             DelaysFailback = state?.DelaysFailback == true,
             FailbackWaitsUntil = state?.FailbackWaitsUntil,

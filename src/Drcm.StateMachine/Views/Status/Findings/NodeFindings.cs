@@ -180,10 +180,13 @@ internal static class NodeFindings
 
     private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)
     {
+        foreach (var finding in VoteFindings.Of(status))
+            yield return finding;
         // A node that is not up has a finding of its own, and waiting does not help there.
         if (
             NodesWith(status, n =>
-                n is { ShallVote: true, IsVoter: false, Status: NodeStatus.Up } && !lost.Contains(n.Name)
+                n is { ShallVote: true, IsVoter: false, Status: NodeStatus.Up, Handover: VoteHandover.None }
+                && !lost.Contains(n.Name)
             ) is
             { IsEmpty: false } coming
         )
