@@ -20,6 +20,9 @@ internal sealed partial class Replicator
     /// </summary>
     private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a stop waits for the script of an inherited list, which names it at its beginning.</summary>
+    private static readonly TimeSpan LearningTimeout = TimeSpan.FromSeconds(3);
+
     private readonly ConcurrentDictionary<string, Handover> _handovers = new(StringComparer.Ordinal);
 
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
@@ -50,7 +53,12 @@ internal sealed partial class Replicator
         return null;
     }
 
-    public async Task BeforeStopAsync(ActionRequest request, CancellationToken cancellationToken) =>
+    public async Task BeforeStopAsync(ActionRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Limit is null && Links.Scripts.LearnAsync(ListTimeout) is { IsCompleted: false } learning)
+            await learning
+                .WaitAsync(LearningTimeout, _time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(
             (await HandoversAsync(request)).Select(async handover =>
             {
@@ -63,6 +71,7 @@ internal sealed partial class Replicator
                     await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
             })
         );
+    }
 
     public async Task<ImmutableArray<ResourceId>?> AfterStopAsync(
         ActionRequest request,
@@ -122,6 +131,15 @@ internal sealed partial class Replicator
         ];
     }
 
+    /// <summary>The handover of a row that may still be written, for example while another row has its early push;
+    /// null: there is none.</summary>
+    private Handover? WhileServing(ReplicatedFiles files) =>
+        files.Slot.Phase == SlotPhase.Revoked
+        && _handovers.GetValueOrDefault(files.Name) is { HasStopped: false } handover
+        && handover.Token == files.Slot.Token
+            ? handover
+            : null;
+
     /// <summary>A node that is behind, or does not answer, does not hold up a move to another one.</summary>
     private ImmutableArray<NodeId> TargetsOf(ClusterState state, Handover handover)
     {
@@ -150,6 +168,20 @@ internal sealed partial class Replicator
             {
                 var began = MonotonicClock.Now;
                 var orders = files.Row is null ? UseOf(files)?.Orders.Values ?? [] : [OrderOf(state, files, to)];
+                // After the start of the daemon or of the ownership, only the script knows its directories.
+                if (!orders.Any(order => order.Token == handover.Token))
+                {
+                    using var lease = Lease(new(name, handover.Token, to, cancellationToken));
+                    var follows = files.Slot.Id.Resource;
+                    _ = await Links.Scripts.RunAsync(
+                        name.Name,
+                        follows,
+                        handover.Token,
+                        handover.Left(to),
+                        lease.Ended
+                    );
+                    handover.Spent[to] = MonotonicClock.Now - began;
+                }
                 foreach (var order in orders.Where(o => o.Token == handover.Token && o.Job.TakesNames && IsListed(o)))
                 {
                     var early = order with { Kind = PushKind.Early, Limit = handover.Left(to), IsOverwriting = false };

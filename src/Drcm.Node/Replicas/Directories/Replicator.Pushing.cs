@@ -129,7 +129,10 @@ internal sealed partial class Replicator
     )
     {
         if (!isLast && _handovers.GetValueOrDefault(files.Name)?.Token == result.Token)
+        {
+            ScheduleOf(CopyName.Of(files), to).End(result.Outcome);
             return;
+        }
         var isNews = Results.Add(files.Name, to, result, PushRule.EpochOf(state, files.Name, to), isLast);
         if (isNews || (result.Outcome != PushOutcome.Refused && !(files.Row?.Delay > TimeSpan.Zero)))
             LogPushed(files.Name, to.Value, StatusReport.Word(result.Outcome), result.Detail);

@@ -80,8 +80,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     /// <summary>Set before any other use. The node loop is created together with this object.</summary>
     public ReplicatorLinks Links { private get; set; } = null!;
 
-    private bool HasLists =>
-        !Links.Scripts.All.IsEmpty || Links.Scripts.Inherited.Count > 0 || _history.Records.Known.Any();
+    private bool HasLists => !Links.Scripts.IsEmpty || _history.Records.Known.Any();
 
     /// <summary>Sets the configuration in force; on the loop's thread, so it uses no disk.</summary>
     /// <remarks>While cm.cfg does not replicate a file, people may write or delete it on any node. So a row that copies
@@ -141,7 +140,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         await Task.WhenAll(ended);
         // A crontab of cm.cfg is installed only after an event.
         if (!ReferenceEquals(state, _looked) && (_looked = state).Definition is not null)
-            _started.AddRange(Links.Scripts.StartInherited(ListTimeout, cancellationToken));
+            _ = Links.Scripts.LearnAsync(ListTimeout);
         var (all, isUrgent) = (FilesOf(state).ToList(), false);
         var owned = all.Where(files => files.OwnerIn(state).Node == _self)
             .ToDictionary(CopyName.Of, files => files.OwnerIn(state).Token);
@@ -170,8 +169,14 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     )
     {
         var (place, now, isUrgent) = (CopyPlace.Of(row), MonotonicClock.Now, false);
-        var mayPush = files.Slot.Phase == SlotPhase.Started && WhyNotPush(state, files) is null;
-        var (targets, hasDelay) = (mayPush ? PushRule.Targets(state, files, _self) : [], row.Delay > TimeSpan.Zero);
+        var hasDelay = row.Delay > TimeSpan.Zero;
+        var leaving = hasDelay ? WhileServing(files) : null;
+        var mayPush =
+            (files.Slot.Phase == SlotPhase.Started || leaving is not null) && WhyNotPush(state, files) is null;
+        var targets =
+            !mayPush ? []
+            : leaving is null ? PushRule.Targets(state, files, _self)
+            : TargetsOf(state, leaving);
         // No push looks at the directory now, and an administrator may empty it.
         if (targets.IsEmpty && !(mayPush && hasDelay))
             BestEffort.Do(() => _history.Records.Of(place).Look());
@@ -183,7 +188,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 : hasDelay && feed?.Changes.OverflowedAt is null ? StampInterval
                 : row.Every;
             isUrgent |= feed?.Changes is { ChangedAt: not null, OverflowedAt: null } && !schedule.HasFailed;
-            if (schedule.Busy.CurrentCount == 0)
+            // During a move, only changed names are sent, because the last push has to wait for this one.
+            if (schedule.Busy.CurrentCount == 0 || (leaving is not null && feed?.HasNamesDue(row, now) != true))
                 continue;
             if (schedule.IsDue(interval, row.Every, files.Slot.Token, PushRule.EpochOf(state, row.Name, to)))
                 _started.Add(PushAsync(state, files, OrderOf(state, files, to), cancellationToken));

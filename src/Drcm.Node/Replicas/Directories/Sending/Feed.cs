@@ -139,6 +139,9 @@ internal sealed class Feed(TreeWatch watch, LogIndex epoch, bool isLocal)
             ? now - Changes.ChangedAt >= row.Delay || now - Changes.WaitingSince >= row.Every
             : NeedsScan(row, now);
 
+    public bool HasNamesDue(ReplicationDefinition row, TimeSpan now) =>
+        Changes.OverflowedAt is null && IsDue(row, now) && !NeedsScan(row, now);
+
     /// <summary>For a row with a delay.</summary>
     public bool NeedsScan(ReplicationDefinition row, TimeSpan now) =>
         Scanned is not var (_, at, took)

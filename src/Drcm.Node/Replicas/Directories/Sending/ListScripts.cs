@@ -43,25 +43,34 @@ internal sealed class ListScripts(string configurationDirectory, string folder, 
     public ConcurrentDictionary<string, ListUse> All { get; } =
         new(BestEffort.Read(() => Read(folder), []), StringComparer.Ordinal);
 
-    /// <summary>The lists that only an earlier release has pushed or received here.</summary>
-    public HashSet<string> Inherited { get; } =
-    [
-        .. BestEffort
-            .Read(() => Directory.GetFiles(folder, $"{CopyHistory.ListPrefix}*"), [])
-            .Select(path => Path.GetFileName(path)[CopyHistory.ListPrefix.Length..])
-            .Where(list => !File.Exists(Path.Combine(folder, Prefix + list))),
-    ];
+    /// <summary>The lists that only an earlier release has pushed or received here, each with the run of its cron job;
+    /// null: that is not installed.</summary>
+    private readonly Dictionary<string, Task?> _inherited = BestEffort
+        .Read(() => Directory.GetFiles(folder, $"{CopyHistory.ListPrefix}*"), [])
+        .Select(path => Path.GetFileName(path)[CopyHistory.ListPrefix.Length..])
+        .Where(list => !File.Exists(Path.Combine(folder, Prefix + list)))
+        .ToDictionary(list => list, Task? (_) => null, StringComparer.Ordinal);
+
+    public bool IsEmpty => All.IsEmpty && _inherited.Count == 0;
 
     public ListJobs Jobs { private get; init; } = new("/");
 
-    /// <summary>Starts the cron jobs of <see cref="Inherited"/> lists, as far as they are installed.</summary>
-    public IEnumerable<Task> StartInherited(TimeSpan limit, CancellationToken cancellationToken)
+    /// <summary>Runs the cron job of each inherited list once, as far as it is installed. Like a run by cron, it may
+    /// outlast the daemon.</summary>
+    public Task LearnAsync(TimeSpan limit)
     {
-        foreach (var list in Inherited.ToArray())
+        lock (_inherited)
         {
-            if (Jobs.Of(list) is not { } job || !Inherited.Remove(list) || All.ContainsKey(list))
-                continue;
-            var call = new ScriptCall
+            var unknown = _inherited.Keys.Where(list => !All.ContainsKey(list)).ToArray();
+            foreach (var list in unknown)
+                _inherited[list] ??= Jobs.Of(list) is { } job ? RunJobAsync(list, job, limit) : null;
+            return Task.WhenAll(unknown.Select(list => _inherited[list]).OfType<Task>());
+        }
+    }
+
+    private Task<ScriptResult> RunJobAsync(string list, CronJob job, TimeSpan limit) =>
+        new ScriptRunner().RunAsync(
+            new ScriptCall
             {
                 Resource = default,
                 Action = ScriptAction.Push,
@@ -69,10 +78,9 @@ internal sealed class ListScripts(string configurationDirectory, string folder, 
                 Words = [$"{job.Shell} -c {ShellWords.Quoted(CronCommand.Text(job))}"],
                 RunAs = new(job.User, ""),
                 Timeout = limit,
-            };
-            yield return new ScriptRunner().RunAsync(call, cancellationToken);
-        }
-    }
+            },
+            CancellationToken.None
+        );
 
     /// <summary>Notes a request of a script.</summary>
     /// <param name="isFirst">It begins a run. Cron may do that while the last run still pushes.</param>

@@ -55,6 +55,42 @@ public sealed class ChangedNameStories
     }
 
     [Fact]
+    public async Task Delay_MoveWaitsForTheEarlyPushOfAnotherRow_ChangesStillArrive()
+    {
+        const string Both = $"mkdir /var/slow; mount -t tmpfs slow /var/slow; {Mount}";
+        await using var cluster = await SyncCluster.StartAsync(
+            $"www, ip:front, {Www}, mirror, delay=1\nslow, ip:front, /var/slow, mirror, handover=600",
+            $"{Both}; touch a /var/slow/a",
+            Both
+        );
+        await cluster.UntilPushedAsync(1);
+        await cluster.OnAsync(
+            1,
+            """
+            drcm sync run slow; cp /usr/bin/rsync /var/real; mkfifo /var/go
+            hold='case "$*" in */var/slow*) [ -e /var/waits ] || { touch /var/waits; cat /var/go; };; esac'
+            printf '%s\n' '#!/bin/sh' "$hold" 'exec /var/real "$@"' >/var/holding
+            chmod +x /var/holding; mount --bind /var/holding /usr/bin/rsync
+            drcm resource move ip:front node2
+            """
+        );
+        await cluster.Hosts.UntilAsync(
+            "the early push waits",
+            async _ => await cluster.OnAsync(1, "ls /var/waits 2>/dev/null || :") != "",
+            Test
+        );
+
+        foreach (var name in (string[])["first", "second"])
+        {
+            await cluster.OnAsync(1, $"echo {name} >{Www}/mail");
+            await UntilAsync(cluster, $"cat {Www}/mail 2>/dev/null || :", name);
+        }
+
+        await cluster.OnAsync(1, ": >/var/go");
+        await cluster.UntilOwnerAsync(2);
+    }
+
+    [Fact]
     public async Task Delay_WriteToAFileWithTwoNames_ReachesBoth()
     {
         await using var cluster = await SyncCluster.StartAsync(

@@ -18,7 +18,7 @@ public sealed class InheritedListTests : IDisposable
     [InlineData("etc/cron.d/sync", true)]
     [InlineData("var/spool/cron/crontabs/USER", true)]
     [InlineData("etc/cron.d/sync.disabled", false)]
-    public async Task StartInherited_CrontabIsInstalledLater_RunsTheJobOnce(string crontab, bool isRun)
+    public async Task Learn_CrontabIsInstalledLater_RunsTheJobOnce(string crontab, bool isRun)
     {
         var (spool, ran, user) = (_directory.Make("copies"), _directory["ran"], Environment.UserName);
         foreach (var file in (string[])["list-www", "list-known", "script-known"])
@@ -26,7 +26,7 @@ public sealed class InheritedListTests : IDisposable
         var logs = new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System);
         var tools = new PushTools(new NodeId("a"), () => spool, new(_directory.Root, isSameBoot: false), logs);
         var scripts = new ListScripts(_directory.Root, spool, tools) { Jobs = new(_directory.Root) };
-        await StartAsync();
+        await scripts.LearnAsync(TimeSpan.FromMinutes(1));
 
         var (path, column) = (_directory[crontab.Replace("USER", user)], crontab.Contains("USER") ? "" : user);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -38,12 +38,9 @@ public sealed class InheritedListTests : IDisposable
                 $"*/5 * * * * {column} echo /sync_www.sh >>{ran}",
             ]
         );
-        await StartAsync();
-        await StartAsync();
+        await scripts.LearnAsync(TimeSpan.FromMinutes(1));
+        await scripts.LearnAsync(TimeSpan.FromMinutes(1));
 
         Assert.Equal(isRun ? ["/sync_www.sh"] : [], File.Exists(ran) ? File.ReadAllLines(ran) : []);
-
-        Task StartAsync() =>
-            Task.WhenAll(scripts.StartInherited(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
     }
 }
