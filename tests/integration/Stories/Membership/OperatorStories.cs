@@ -86,7 +86,7 @@ public sealed class OperatorStories : IDisposable
             s => s.Slots.Single(l => l.Nickname == "app1") is { Phase: SlotPhase.Started, Owner: not "n1" },
             Test
         );
-        await RefusedAsync("n1 stands by already", "node", "standby", "n1");
+        Assert.Equal(0, (await _cluster.RunAsync(1, ["node", "standby", "n1"], Test)).Exit);
         await DoneAsync(1, "node", "activate", "n1");
         await OwnerAsync("app1", "n1");
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Drcm.Integration.Tests.Node.Host.Scripts;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
@@ -54,6 +55,43 @@ public sealed class WaitStories : IDisposable
         Assert.Equal(1, moved.Exit);
         Assert.StartsWith("drcm: application:app3@n3 does not run on n2: ", moved.Errors, StringComparison.Ordinal);
         Assert.Contains("no room here", moved.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Standby_StartThatFailsElsewhere_IsRefusedOrGoesBack()
+    {
+        const string OnlyAtHome = "case $1 in */app1.n[23]) echo no room here; exit 1 ;; esac\n";
+        var start = Program("");
+        var text = _cluster.Text([1, 2, 3]).Replace(" touch ", $" {start} ", StringComparison.Ordinal);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text);
+        foreach (var node in new[] { 1, 2, 3 })
+            await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
+        await _cluster.UntilAsync(3, "all features are on", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
+        var before = await SlotAsync("app1");
+
+        File.Delete(start);
+        Assert.Contains("could not take over application:app1", await UnsafeAsync(), StringComparison.Ordinal);
+        Assert.Equal(before.Token, (await SlotAsync("app1")).Token);
+
+        Program(OnlyAtHome);
+        Assert.Contains("no room here", await UnsafeAsync("--wait"), StringComparison.Ordinal);
+        Assert.True(await SlotAsync("app1") is { Owner: "n1" } back && back.Token > before.Token);
+        Assert.Contains("a reboot of n1 is not safe", await UnsafeAsync(), StringComparison.Ordinal);
+
+        Program("");
+        await _cluster.RunAsync(3, ["resource", "clear", "app1"], Test);
+        await DoneAsync("node", "standby", "n1");
+        Assert.NotEqual("n1", (await SlotAsync("app1")).Owner);
+
+        string Program(string first) => _files.Write("start", $"#!/bin/sh\n{first}touch \"$1\"\n", isProgram: true);
+
+        async Task<string> UnsafeAsync(params string[] options)
+        {
+            var result = await _cluster.RunAsync(3, ["node", "standby", "n1", .. options], Test);
+            Assert.True(result.Exit == 1, result.Output);
+            return result.Errors;
+        }
     }
 
     private async Task DoneAsync(params string[] words)
