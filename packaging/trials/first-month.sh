@@ -74,7 +74,7 @@ typed 3 'drcm node standby n1 --wait'
 until_served_by n2
 "$hosts" reboot 1 >&2
 until_status 1 'node("n1") | .status == "up" and .standby == "operator"'
-typed 3 'drcm node activate n1'
+typed 3 'drcm node activate n1 --wait'
 until_served_by n1
 until_healthy
 typed 1 '/usr/lib/drcm/renew'

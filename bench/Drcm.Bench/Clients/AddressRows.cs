@@ -80,7 +80,7 @@ internal sealed class AddressRows(Figures figures, int runs)
     public Task NginxAsync()
     {
         const string script = "/etc/init.d/nginx";
-        const string group = "[CM_SERVICES]\nweb, nginx\n[CM_GROUPS]\nweb, ip:front1, service:web, nodes=all";
+        const string group = "[CM_SERVICES]\nweb, nginx\n[CM_GROUPS]\nweb, service:web, ip:front1, nodes=all";
         if (!File.Exists(script))
             throw new InvalidOperationException($"needs {script}: install nginx");
         return CompareAsync(
