@@ -41,7 +41,14 @@ internal static class RebootCheck
         var nodes = status.Nodes.Where(node => node.IsNamedBy(standby.Node!)).ToArray();
         if (Array.Find(nodes, node => node.Standby != StandbyKind.Operator) is { Name: var active })
             return [$"{active} no longer stands by; drcm why {ShellWords.Quoted(active)} says why"];
-        var again = await client.ForecastAsync(standby with { IsForced = false, HandsOverVotes = false }, cancellationToken);
+        var again = await client.ForecastAsync(
+            standby with
+            {
+                IsForced = false,
+                HandsOverVotes = false,
+            },
+            cancellationToken
+        );
         if (again.Refusal is { } refusal && refusal != RefusalCode.Unchanged.Word())
             return again.Refused;
         return

@@ -126,6 +126,7 @@ public sealed class SnapshotCoverageTests
             null when type == typeof(WishNote) => StateSamples.Note,
             null when type == typeof(Deaths) => new Deaths([DateTimeOffset.UnixEpoch], DelayFailback: true),
             null when type == typeof(StopOrder) => new StopOrder(new NodeId("n0")),
+            null when type == typeof(PlannedMove) => new PlannedMove(new("n0"), new Incarnation(2), new NodeId("n1")),
             null when type == typeof(NodeId?) => new NodeId("n0"),
             null when type == typeof(DateTimeOffset?) => DateTimeOffset.UnixEpoch,
             _ => throw new NotSupportedException($"teach this test to change a {type.Name}: {name}"),

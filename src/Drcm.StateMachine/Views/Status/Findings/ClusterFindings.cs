@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
@@ -273,4 +274,27 @@ internal static class ClusterFindings
         {
             Others = [pair.Owner ?? lost],
         };
+
+    /// <summary>Nodes have handed their votes over, so the cluster depends on the others.</summary>
+    public static IEnumerable<Finding> OfHandedOverVotes(ClusterStatus status)
+    {
+        var nodes = status.Nodes.Where(node => node.Handover != VoteHandover.None).ToList();
+        if (nodes.Count == 0)
+            return [];
+        ImmutableArray<string> names = [.. nodes.Select(node => node.Name)];
+        string[] voters = [.. status.Nodes.Where(node => node.IsVoter).Select(node => node.Name)];
+        var sentence = nodes.TrueForAll(node => node.Handover == VoteHandover.Done)
+            ? $"Only {Words.List(voters)} {(voters.Length == 1 ? "votes" : "vote")}, in place of {Words.List(names)}"
+            : $"The votes of {Words.List(names)} are being handed over";
+        return
+        [
+            new(
+                Degraded,
+                "votes-handed-over",
+                names,
+                sentence,
+                "a node gets its vote back when it is up and no longer stands by"
+            ),
+        ];
+    }
 }

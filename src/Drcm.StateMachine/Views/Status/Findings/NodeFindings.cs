@@ -180,7 +180,7 @@ internal static class NodeFindings
 
     private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)
     {
-        foreach (var finding in VoteFindings.Of(status))
+        foreach (var finding in ClusterFindings.OfHandedOverVotes(status))
             yield return finding;
         // A node that is not up has a finding of its own, and waiting does not help there.
         if (
