@@ -43,15 +43,17 @@ internal sealed class ListScripts(string configurationDirectory, string folder, 
     public ConcurrentDictionary<string, ListUse> All { get; } =
         new(BestEffort.Read(() => Read(folder), []), StringComparer.Ordinal);
 
-    /// <summary>The lists that only an earlier release has pushed or received here, each with the run of its cron job;
-    /// null: that is not installed.</summary>
-    private readonly Dictionary<string, Task?> _inherited = BestEffort
+    /// <summary>The lists that only an earlier release has pushed or received here, and that have no script.</summary>
+    private readonly string[] _inherited = BestEffort
         .Read(() => Directory.GetFiles(folder, $"{CopyHistory.ListPrefix}*"), [])
         .Select(path => Path.GetFileName(path)[CopyHistory.ListPrefix.Length..])
         .Where(list => !File.Exists(Path.Combine(folder, Prefix + list)))
-        .ToDictionary(list => list, Task? (_) => null, StringComparer.Ordinal);
+        .ToArray();
 
-    public bool IsEmpty => All.IsEmpty && _inherited.Count == 0;
+    /// <summary>The run of the cron job of each inherited list, once that is installed.</summary>
+    private readonly Dictionary<string, Task> _learning = new(StringComparer.Ordinal);
+
+    public bool IsEmpty => All.IsEmpty && _inherited.Length == 0;
 
     public ListJobs Jobs { private get; init; } = new("/");
 
@@ -59,12 +61,15 @@ internal sealed class ListScripts(string configurationDirectory, string folder, 
     /// outlast the daemon.</summary>
     public Task LearnAsync(TimeSpan limit)
     {
-        lock (_inherited)
+        lock (_learning)
         {
-            var unknown = _inherited.Keys.Where(list => !All.ContainsKey(list)).ToArray();
+            var unknown = _inherited.Where(list => !All.ContainsKey(list)).ToArray();
             foreach (var list in unknown)
-                _inherited[list] ??= Jobs.Of(list) is { } job ? RunJobAsync(list, job, limit) : null;
-            return Task.WhenAll(unknown.Select(list => _inherited[list]).OfType<Task>());
+            {
+                if (!_learning.ContainsKey(list) && Jobs.Of(list) is { } job)
+                    _learning.Add(list, RunJobAsync(list, job, limit));
+            }
+            return Task.WhenAll(unknown.Where(_learning.ContainsKey).Select(list => _learning[list]));
         }
     }
 

@@ -22,7 +22,7 @@ public sealed class InheritedListTests : IDisposable
     {
         var (spool, ran, user) = (_directory.Make("copies"), _directory["ran"], Environment.UserName);
         foreach (var file in (string[])["list-www", "list-known", "script-known"])
-            File.WriteAllText(Path.Combine(spool, file), "");
+            await File.WriteAllTextAsync(Path.Combine(spool, file), "");
         var logs = new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System);
         var tools = new PushTools(new NodeId("a"), () => spool, new(_directory.Root, isSameBoot: false), logs);
         var scripts = new ListScripts(_directory.Root, spool, tools) { Jobs = new(_directory.Root) };
@@ -30,7 +30,7 @@ public sealed class InheritedListTests : IDisposable
 
         var (path, column) = (_directory[crontab.Replace("USER", user)], crontab.Contains("USER") ? "" : user);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllLines(
+        await File.WriteAllLinesAsync(
             path,
             [
                 $"# * * * * * {column} echo /sync_www.sh retired >>{ran}",
@@ -41,6 +41,6 @@ public sealed class InheritedListTests : IDisposable
         await scripts.LearnAsync(TimeSpan.FromMinutes(1));
         await scripts.LearnAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Equal(isRun ? ["/sync_www.sh"] : [], File.Exists(ran) ? File.ReadAllLines(ran) : []);
+        Assert.Equal(isRun ? ["/sync_www.sh"] : [], File.Exists(ran) ? await File.ReadAllLinesAsync(ran) : []);
     }
 }
