@@ -123,6 +123,7 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>Failures that the log counts against this node.</summary>
     private int _counted;
+    private int _logged;
 
     public int StopFailures { get; set; }
 
@@ -284,11 +285,13 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>Follows the failures in the log. If they were cleared, for example after a repair, the next try comes
     /// at once.</summary>
-    public void Count(int failures, TimeSpan now)
+    /// <param name="failures">Those of the slot that this node has; 0 without one.</param>
+    /// <param name="logged">Those of all slots. The entry that counts a failure may also take the slot away.</param>
+    public void Count(int failures, int logged, TimeSpan now)
     {
-        if (failures < _counted)
+        if (failures < _counted || (logged < _logged && NextTry > now))
             (NextTry, FailuresInRow) = (now, Math.Min(FailuresInRow, 1));
-        _counted = failures;
+        (_counted, _logged) = (failures, logged);
     }
 
     /// <summary>Records that a check has shown whether the resource runs on this node.</summary>

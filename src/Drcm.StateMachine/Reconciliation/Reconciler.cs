@@ -287,7 +287,10 @@ public partial class Reconciler
     private void Mark(LocalResource resource, ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         var isWanted = wanted.TryGetValue(resource.Id, out var slot);
-        resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, input.Now);
+        // Only a pause needs the failures of all slots.
+        var slots = resource.NextTry > input.Now ? input.State.Slots.Values : [];
+        var logged = slots.Where(s => s.Id.Resource == resource.Id).Sum(s => s.Failures.GetValueOrDefault(_self));
+        resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, logged, input.Now);
         resource.IsPromoted = isWanted && IsPromoted(resource.Id, input.State);
         resource.EndsServer = !isWanted && resource.Id.Kind.IsDatabase() && Stops.EndsServers(input.State, resource.Id);
         if (isWanted)

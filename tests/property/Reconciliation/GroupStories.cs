@@ -165,6 +165,27 @@ public sealed class GroupStories
         Assert.Equal(5, node.Running.Count);
     }
 
+    /// <summary>A planned move goes back in the entry that counts the failure of its start.</summary>
+    [Fact]
+    public void ClearFailures_WhileTheResourceIsElsewhere_ItsNextStartHereComesAtOnce()
+    {
+        var (node, isBroken) = (new PretendedNode(Rows, isRunning: false) { IsFinal = true }, true);
+        node.Answer = asked => isBroken && asked.Kind == ActionKind.Start ? ActionOutcome.Failed : null;
+        node.Run();
+        node.Revoke();
+        node.CountFailures(3);
+        node.Run();
+
+        node.CountFailures(0);
+        node.Run();
+        isBroken = false;
+        foreach (var slot in node.State.Slots.Keys)
+            node.Assign(slot.Resource);
+        node.Run();
+
+        Assert.Equal(5, node.Running.Count);
+    }
+
     [Fact]
     public void Stop_EachWaitsForTheOneAfter()
     {
