@@ -1,3 +1,4 @@
+using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
@@ -29,7 +30,7 @@ internal static class RebootCheck
     }
 
     /// <summary>Asks the leader what it would answer to the same standby now. A leader below feature level 6 does not
-    /// say what stays, but the status does.</summary>
+    /// say what stays or whether the quorum would, but the status does.</summary>
     /// <returns>Why the node is not safe to reboot; empty: it is.</returns>
     public static async Task<ImmutableArray<string>> WhyNotAsync(
         ControlClient client,
@@ -39,8 +40,8 @@ internal static class RebootCheck
     {
         var status = await client.StatusAsync(cancellationToken);
         var nodes = status.Nodes.Where(node => node.IsNamedBy(standby.Node!)).ToArray();
-        if (Array.Find(nodes, node => node.Standby != StandbyKind.Operator) is { Name: var active })
-            return [$"{active} no longer stands by; drcm why {ShellWords.Quoted(active)} says why"];
+        if (Array.Find(nodes, node => node.Standby != StandbyKind.Operator) is { } active)
+            return [$"{active.Name} no longer stands by: {active.Reason}"];
         var again = await client.ForecastAsync(
             standby with
             {
@@ -51,6 +52,14 @@ internal static class RebootCheck
         );
         if (again.Refusal is { } refusal && refusal != RefusalCode.Unchanged.Word())
             return again.Refused;
+        var voters = status.Nodes.Where(node => node.IsVoter).ToArray();
+        var left = voters.Except(nodes).Count(node => node.IsUp);
+        if (
+            status.Cluster is { FeatureLevel: < FeatureLevel.Sixth, Pair: null }
+            && voters.Length > 2
+            && left * 2 <= voters.Length
+        )
+            return [$"a reboot of {standby.Node} would end the quorum: {left} of {voters.Length} voters would be left"];
         return
         [
             .. from slot in status.Slots

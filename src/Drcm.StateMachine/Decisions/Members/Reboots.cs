@@ -37,6 +37,14 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
             return null;
         var missing = state.Voters.Union(Configured).Except(nodes).Except(left);
         string[] away = [.. missing.Select(n => $"{n} {WhyAway(n) ?? WhyNoVote(n)}")];
+        if (left.Count * 2 > state.Voters.Count && BrokenLink(left) is var (from, to))
+        {
+            return new(
+                RefusalCode.NotYet,
+                $"a reboot of {names} would end the quorum, and exclusive resources would stop on all nodes: {from} "
+                    + $"does not hear {to}; mend that link first, drcm ping on {from} shows it"
+            );
+        }
         var cause = away.Length > 0 ? $", because {Words.List(away)}" : "";
         var remedy = away.Length > 0 ? "bring a voter back first" : "add a witness first";
         var further =
@@ -70,7 +78,7 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
     /// <summary>One node of a pair continues alone after the shutdown of the other (T4).</summary>
     public bool KeepsQuorum(ImmutableSortedSet<NodeId> voters, ImmutableArray<NodeId> nodes) =>
         !nodes.Any(n => voters.Contains(n) && IsPresent(n))
-        || voters.Except(nodes).Count(IsPresent) * 2 > voters.Count - (Pairs.IsWanted(state) ? 1 : 0);
+        || Connected([.. voters.Except(nodes).Where(IsPresent)]) * 2 > voters.Count - (Pairs.IsWanted(state) ? 1 : 0);
 
     public bool IsPresent(NodeId id) => WhyAway(id) is null;
 
@@ -91,6 +99,26 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
                 ? "has trouble of its own"
             : null;
     }
+
+    /// <summary>The most voters among these that can follow one of them.</summary>
+    private int Connected(ImmutableArray<NodeId> voters) =>
+        voters.Select(one => voters.Count(other => Hears(one, other) && Hears(other, one))).DefaultIfEmpty().Max();
+
+    private (NodeId From, NodeId To)? BrokenLink(ImmutableSortedSet<NodeId> voters) =>
+        (
+            from one in voters
+            from other in voters
+            where !Hears(one, other)
+            select ((NodeId, NodeId)?)(one, other)
+        ).FirstOrDefault();
+
+    /// <summary>A voter expires a node whose keep-alives it does not get.</summary>
+    private bool Hears(NodeId voter, NodeId node) =>
+        CurrentReports
+            .Of(reports, state.Nodes[voter])
+            ?.Report.Expiries.Any(expiry =>
+                expiry.Node == node && !expiry.IsHeard && expiry.Round >= state.Nodes[node].Round
+            ) != true;
 
     private bool IsQuorumAtRisk(ImmutableArray<NodeId> nodes) =>
         state.Definition is { } definition

@@ -32,7 +32,8 @@ internal static class VoteHandovers
         var needed = left.Count == 1 ? names : $"{(left.Count == 2 ? "both" : "most")} of {names}";
         plan.Warn(
             $"until the votes are back, nothing fails over without {needed}, and the other nodes have to wait. "
-                + "If a voter dies, start it again. If it is lost for good, run drcm cluster recover on another node"
+                + "If a voter dies, start it again. If it is lost for good, run drcm cluster recover on another node, "
+                + "and activate that one"
         );
         return true;
     }
