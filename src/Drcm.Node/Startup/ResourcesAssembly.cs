@@ -68,6 +68,7 @@ internal sealed record ResourcesAssembly(
             loggers.CreateLogger<Replicator>()
         );
         actions.Replicated = replicator;
+        databases.PushFiles = replicator.BeforeSwitchoverAsync;
         var exits = new ExitMonitor<ResourceId>();
         actions.Exits = exits;
         return new(logs, configuration, safety, databases, actions, copies, gates, replicator, exits);

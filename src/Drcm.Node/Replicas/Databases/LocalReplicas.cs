@@ -40,6 +40,10 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     /// <summary>Receives the reports of all replicas, and their lasting problems.</summary>
     public Action<ImmutableArray<ReplicaReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
+    /// <inheritdoc cref="SwitchoverHooks.PushFiles"/>
+    public Func<ResourceId, CancellationToken, Task<string?>> PushFiles { get; set; } =
+        (_, _) => Task.FromResult<string?>(null);
+
     /// <summary>Called after each poll that has renewed the report about a database, changed or not.</summary>
     public Action<ResourceId>? Polled { get; set; }
 
@@ -212,7 +216,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         }
         foreach (var row in rows.Values.Where(r => !_replicas.ContainsKey(r.Id)))
         {
-            var hooks = new SwitchoverHooks(self, Time, Notice);
+            var hooks = new SwitchoverHooks(self, Time, Notice) { PushFiles = end => PushFiles(row.Id, end) };
             // The first order may be a switchover.
             hooks.Follow(SwitchoverFacts.Of(_state, row.Id, self));
             var replica = new LocalReplica(

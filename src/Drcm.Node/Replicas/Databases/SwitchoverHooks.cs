@@ -42,6 +42,10 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
     /// <summary>The promotion and the command for which <c>after_move</c> was last scheduled.</summary>
     private (Promotion, string)? _scheduledFor;
 
+    /// <summary>Sends the replicated directories of the database's group to the target, while clients are still served.
+    /// The result is why the switchover has to wait, or null.</summary>
+    public Func<CancellationToken, Task<string?>> PushFiles { get; init; } = _ => Task.FromResult<string?>(null);
+
     /// <summary>Why <c>after_move</c> fails, with the remedy; null: it does not.</summary>
     public string? Problem { get; private set; }
 

@@ -5,6 +5,7 @@ using Drcm.Node.Replicas.Directories.Sending;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
@@ -71,6 +72,37 @@ internal sealed partial class Replicator
                     await handover.LastAsync(() => PushLastAsync(handover, cancellationToken));
             })
         );
+    }
+
+    /// <summary>Makes the early push of the directories that move with a database. Its switchover comes before any
+    /// stop, and cannot be taken back. The log learns of a failure, and then chooses another target or none.</summary>
+    /// <returns>Why the switchover has to wait; null: it may begin.</returns>
+    public async Task<string?> BeforeSwitchoverAsync(ResourceId database, CancellationToken cancellationToken)
+    {
+        var state = _hasRows || HasLists ? await Links.ReadState() : ClusterState.Empty;
+        if (state.Databases.GetValueOrDefault(database.Nickname)?.Move is not { Node: var target })
+            return null;
+        var failures = await Task.WhenAll(
+            from files in FilesOf(state)
+            where files.Members.Any(member => member.Resource == database)
+            where files.Handover > TimeSpan.Zero && WhyNotPush(state, files) is null
+            let handover = new Handover(state, files, files.OwnerIn(state).Token)
+            from to in TargetsOf(state, handover)
+            select PushToAsync(handover, to)
+        );
+        return failures.FirstOrDefault(why => why is not null);
+
+        async Task<string?> PushToAsync(Handover handover, NodeId to)
+        {
+            await PushEarlyAsync(handover, to, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (handover.Failed.GetValueOrDefault(to) is not { } result)
+                return null;
+            await ReportAsync(state, handover.Files, to, result, isLast: false, cancellationToken);
+            // The log has chosen a target that it knew to be behind, or knows no copies yet.
+            var isAccepted = state.Directories.GetValueOrDefault(handover.Files.Name)?.On(to).IsBehind != false;
+            return to != target || isAccepted ? null : $"the push of {handover.Files.Name} to {to}: {result.Detail}";
+        }
     }
 
     public async Task<ImmutableArray<ResourceId>?> AfterStopAsync(
@@ -151,7 +183,8 @@ internal sealed partial class Replicator
         return current.IsEmpty ? all : current;
     }
 
-    /// <summary>After a failure, clients may not be served, so only the last push is made.</summary>
+    /// <summary>After a failure or the switchover of a database, clients may not be served, so only the last push is
+    /// made.</summary>
     private async Task PushEarlyAsync(Handover handover, CancellationToken cancellationToken)
     {
         var (state, files, name) = (handover.State, handover.Files, CopyName.Of(handover.Files));
@@ -161,41 +194,44 @@ internal sealed partial class Replicator
             || (
                 files.Slot.Id.Home != _self && state.Nodes[_self] is { Standby: StandbyKind.None, Unfit.IsEmpty: true }
             );
-        var targets = isPlanned ? TargetsOf(state, handover) : [];
+        var isServing = !DatabasesOf(state, files).Any(database => database.PrimaryNode != _self);
+        var targets = isPlanned && isServing ? TargetsOf(state, handover) : [];
         EndPushes(push => push.Name == name && !targets.Contains(push.To));
-        await Task.WhenAll(
-            targets.Select(async to =>
-            {
-                var began = MonotonicClock.Now;
-                var orders = files.Row is null ? UseOf(files)?.Orders.Values ?? [] : [OrderOf(state, files, to)];
-                // After the start of the daemon or of the ownership, only the script knows its directories.
-                if (!orders.Any(order => order.Token == handover.Token))
-                {
-                    using var lease = Lease(new(name, handover.Token, to, cancellationToken));
-                    var follows = files.Slot.Id.Resource;
-                    _ = await Links.Scripts.RunAsync(
-                        name.Name,
-                        follows,
-                        handover.Token,
-                        handover.Left(to),
-                        lease.Ended
-                    );
-                    handover.Spent[to] = MonotonicClock.Now - began;
-                }
-                foreach (var order in orders.Where(o => o.Token == handover.Token && o.Job.TakesNames && IsListed(o)))
-                {
-                    var early = order with { Kind = PushKind.Early, Limit = handover.Left(to), IsOverwriting = false };
-                    var result = await PushAsync(state, files, early, cancellationToken);
-                    if (result is { Outcome: not PushOutcome.Complete, Source: PushSource.Usable })
-                        handover.Failed[to] = true;
-                    handover.Spent[to] = MonotonicClock.Now - began;
-                }
-            })
-        );
+        await Task.WhenAll(targets.Select(to => PushEarlyAsync(handover, to, cancellationToken)));
+    }
+
+    private async Task PushEarlyAsync(Handover handover, NodeId to, CancellationToken cancellationToken)
+    {
+        var (state, files, name) = (handover.State, handover.Files, CopyName.Of(handover.Files));
+        var began = MonotonicClock.Now;
+        var orders = files.Row is null ? UseOf(files)?.Orders.Values ?? [] : [OrderOf(state, files, to)];
+        // After the start of the daemon or of the ownership, only the script knows its directories.
+        if (!orders.Any(order => order.Token == handover.Token))
+        {
+            using var lease = Lease(new(name, handover.Token, to, cancellationToken));
+            var follows = files.Slot.Id.Resource;
+            _ = await Links.Scripts.RunAsync(name.Name, follows, handover.Token, handover.Left(to), lease.Ended);
+            handover.Spent[to] = MonotonicClock.Now - began;
+        }
+        foreach (var order in orders.Where(o => o.Token == handover.Token && o.Job.TakesNames && IsListed(o)))
+        {
+            var early = order with { Kind = PushKind.Early, Limit = handover.Left(to), IsOverwriting = false };
+            var result = await PushAsync(state, files, early, cancellationToken);
+            if (result is { Outcome: not PushOutcome.Complete, Source: PushSource.Usable })
+                handover.Failed[to] = result;
+            handover.Spent[to] = MonotonicClock.Now - began;
+        }
 
         // The last run of the script may be from before an edit.
         bool IsListed(PushOrder order) => order.Script is null || order.Script.Revision == UseOf(files)?.Revision;
     }
+
+    /// <summary>The replicated databases that move with the files.</summary>
+    private static IEnumerable<DatabaseState> DatabasesOf(ClusterState state, ReplicatedFiles files) =>
+        files
+            .Members.Where(member => member.Resource.Kind.IsDatabase())
+            .Select(member => state.Databases.GetValueOrDefault(member.Resource.Nickname))
+            .OfType<DatabaseState>();
 
     /// <summary>A failed push does not hold up the stop. The log decides where the resources start.</summary>
     private async Task PushLastAsync(Handover handover, CancellationToken cancellationToken)
@@ -242,7 +278,7 @@ internal sealed partial class Replicator
         public ConcurrentDictionary<NodeId, TimeSpan> Spent { get; } = new();
 
         /// <summary>The nodes to which the early push has failed.</summary>
-        public ConcurrentDictionary<NodeId, bool> Failed { get; } = new();
+        public ConcurrentDictionary<NodeId, PushResult> Failed { get; } = new();
 
         public TimeSpan Left(NodeId to) => new(Math.Max(0, (files.Handover - Spent.GetValueOrDefault(to)).Ticks));
 

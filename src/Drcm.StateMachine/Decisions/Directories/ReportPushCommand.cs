@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Directories;
 
@@ -20,6 +21,7 @@ internal static class ReportPushCommand
             );
             return;
         }
+        var isBeforeMove = IsBeforeMove(plan.State, command);
         plan.Emit(
             new SyncFailed(command.Name, command.Slot, command.Token, command.From, command.To, detail)
             {
@@ -27,22 +29,32 @@ internal static class ReportPushCommand
             },
             $"{command.From} could not push {command.Name} to {command.To}: {detail}"
         );
-        if (command.IsLast && IsStranded(plan.State, command))
+        var hasMissed = command.IsLast && CopyOf(plan.State, command)?.HasMissedLastPush == true;
+        if ((hasMissed || isBeforeMove) && IsStranded(plan.State, command))
         {
             plan.Emit(
                 new NodeActivated(command.From),
-                $"the last push of {command.Name} to {command.To} has failed: the standby of "
+                $"the {(hasMissed ? "last push" : "push")} of {command.Name} to {command.To} has failed: the standby of "
                     + $"{command.From} is cancelled"
             );
         }
     }
+
+    private static DirectoryCopy? CopyOf(ClusterState state, ReportPush push) =>
+        state.Directories.GetValueOrDefault(push.Name)?.On(push.To);
+
+    /// <summary>Whether the copy was current until this push, and the resource has not begun to move. A group with a
+    /// database has to follow its switchover, so a failure of the last push would come too late to keep it.</summary>
+    private static bool IsBeforeMove(ClusterState state, ReportPush push) =>
+        CopyOf(state, push) is { IsBehind: false }
+        && state.Slots.GetValueOrDefault(push.Slot)?.Phase == SlotPhase.Started
+        && !Maintenance.Covers(state, push.Slot);
 
     /// <summary>Whether an operator's standby would leave only copies that lack the newest files. One that was behind
     /// before is accepted.</summary>
     private static bool IsStranded(ClusterState state, ReportPush push) =>
         state.Nodes.GetValueOrDefault(push.From)?.Standby == StandbyKind.Operator
         && state.Directories.GetValueOrDefault(push.Name) is { } known
-        && known.On(push.To).HasMissedLastPush
         && known.Copies.All(copy =>
             copy.Value.HasMissedLastPush || copy.Value.IsBehind || state.Nodes[copy.Key].Standby != StandbyKind.None
         );

@@ -90,6 +90,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int postmasterP
         _ = await session.AskAsync("checkpoint", cancellationToken);
         while (true)
         {
+            if (Commands is not null && await Commands.PushFiles(cancellationToken) is { } why)
+                throw new DatabaseException($"the switchover waits for {why}");
             var begun = Time.GetTimestamp();
             while (
                 Time.GetElapsedTime(begun) < ArchiveTimeout

@@ -1,0 +1,61 @@
+using Drcm.Integration.Tests.Node.Replicas.Directories;
+using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Views.Protocol.Requests;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Stories.Postgres;
+
+/// <summary>A group with a database and a replicated directory. The switchover cannot be taken back, so the files have
+/// to go first.</summary>
+[Calm]
+public sealed class FilesBesidePostgresStories
+{
+    private const string Www = "/var/www1";
+    private const string Mount = $"mkdir {Www}; mount -t tmpfs www {Www}";
+
+    private static CancellationToken Test => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Standby_NoNodeTakesTheNewFiles_IsCancelledBeforeTheDatabaseMoves()
+    {
+        Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, disks: Mount);
+        await shop.BeginAsync();
+        await ReplicateAsync(shop);
+        await RemountAsync(shop, "ro");
+
+        await ShopCluster.RunAsync(shop[1], $"echo 2 >{Www}/b; ! drcm node standby node1 --wait");
+
+        var cancelled = Assert.Single(await shop.EventsAsync("node.activated"));
+        Assert.Matches("the push of www to node. has failed", cancelled.Reason);
+        Assert.Empty(await shop.EventsAsync("database.takeover_begun"));
+
+        await RemountAsync(shop, "rw");
+        await ShopCluster.RunAsync(shop[1], $"drcm sync run www; echo 3 >{Www}/c; drcm node standby node1 --wait");
+
+        var files = await ShopCluster.RunAsync(shop[2], $"cat {Www}/* | xargs");
+        Assert.Equal(("1 2 3", "node2"), (files, (await shop.EventsAsync("database.promoted"))[^1].Node));
+    }
+
+    private static async Task RemountAsync(ShopCluster shop, string mode)
+    {
+        foreach (var daemon in shop.Hosts.Daemons.Skip(1))
+            await ShopCluster.RunAsync(daemon, $"mount -o remount,{mode} {Www}");
+    }
+
+    private static async Task ReplicateAsync(ShopCluster shop)
+    {
+        await SyncHost.MakeKeysAsync(shop[1].Host, Test);
+        foreach (var daemon in shop.Hosts.Daemons)
+            await SyncHost.ReadyAsync(daemon.Host, shop[1].Host, Test);
+        await ShopCluster.RunAsync(shop[1], $"echo 1 >{Www}/a");
+        var row = $"[CM_REPLICATION]\nwww, group:shop, {Www}, mirror, every=3600, key={SyncHost.Key}\n";
+        var text = ShopCluster.Configuration(ClusterTiming.Calm, "sync=available") + row;
+        await ShopCluster.CommandAsync(shop[1], new ConfigApplyRequest(text));
+        await shop.Hosts.UntilAsync(
+            "a complete push",
+            async _ => await ShopCluster.RunAsync(shop[1], "drcm sync run www &>/dev/null && echo done || :") == "done",
+            Test
+        );
+    }
+}
