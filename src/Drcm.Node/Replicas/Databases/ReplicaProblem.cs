@@ -4,34 +4,15 @@ namespace Drcm.Node.Replicas.Databases;
 /// feed decisions such as the choice of a switchover target. An order is the role that the cluster log assigns to the
 /// server, such as following a primary.</summary>
 /// <param name="Text">A clause with the place and the remedy. It is only for people; code reads the effects.</param>
-internal sealed record ReplicaProblem(ProblemCode Code, ProblemEffects Effects, string Text)
+internal sealed record ReplicaProblem(ProblemEffects Effects, string Text)
 {
     /// <summary>The periodic check of the server has listed the problem. The status shows such problems together.
     /// </summary>
     public bool IsFromCheck { get; init; }
 
     /// <summary>A list with one problem, or an empty list if <paramref name="text"/> is null.</summary>
-    public static ReplicaProblem[] IfAny(ProblemCode code, ProblemEffects effects, string? text) =>
-        text is null ? [] : [new(code, effects, text)];
-}
-
-/// <summary>The kind of a <see cref="ReplicaProblem"/>. It is neither stored nor sent.</summary>
-internal enum ProblemCode
-{
-    ServerHangs,
-    ServerCrashes,
-    DiskFull,
-    TablespaceMissing,
-    OrderFailed,
-    OrderWaits,
-    PromotionFailed,
-    ReplayStalled,
-    Archive,
-    Files,
-    Logins,
-    ReplicationSlots,
-    Settings,
-    Tls,
+    public static ReplicaProblem[] IfAny(ProblemEffects effects, string? text) =>
+        text is null ? [] : [new(effects, text)];
 }
 
 /// <summary>The consequences of a <see cref="ReplicaProblem"/>, for the status and for drcm's decisions.</summary>

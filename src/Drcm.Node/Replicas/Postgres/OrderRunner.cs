@@ -162,8 +162,8 @@ internal sealed class OrderRunner
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
         var lostFileProblem = whatIsMissing is null ? null : $"{whatIsMissing}; {remedy} makes it again";
         _orderWork.SetCheckResult([
-            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.None, lostFileProblem),
-            .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, hbaProblem),
+            .. ReplicaProblem.IfAny(ProblemEffects.None, lostFileProblem),
+            .. ReplicaProblem.IfAny(ProblemEffects.None, hbaProblem),
             .. await _upkeep.RunAsync(order, session, cancellationToken),
         ]);
         new RestoreRehearsal(_context).RemoveLeftovers();

@@ -119,24 +119,19 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public IReadOnlyList<ReplicaProblem> Problems =>
         [
-            .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
-            .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
-            .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
-            .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _hangWatch.Problem),
-            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.HindersOrder, _walEnds.Problem),
+            .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, WhyHung),
+            .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, WhyTablespaceMissing),
+            .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, _whyDiskFull),
+            .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, _hangWatch.Problem),
+            .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, _walEnds.Problem),
             .. _orderWork.Problems,
-            .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
+            .. ReplicaProblem.IfAny(ProblemEffects.NeedsRepair, _crashes.Problem),
             .. ReplicaProblem.IfAny(
-                ProblemCode.Archive,
                 ProblemEffects.BackupsAtRisk,
                 _order is Serve or DemoteForSwitchover ? _upkeep.Archive.Problem ?? _upkeep.Backups.Problem : null
             ),
             .. DifferencesFromPrimary(isFollowing: _order is Follow),
-            .. ReplicaProblem.IfAny(
-                ProblemCode.Settings,
-                ProblemEffects.KeepsFormerSettings,
-                _context.Settings.Refused?.Why
-            ),
+            .. ReplicaProblem.IfAny(ProblemEffects.KeepsFormerSettings, _context.Settings.Refused?.Why),
         ];
 
     public ReplicaSettings Settings => _upkeep.SettingsRollout.Report;
@@ -307,9 +302,9 @@ internal sealed class PostgresDriver : IReplicaDriver
         const ProblemEffects differs = ProblemEffects.DiffersFromPrimary;
         return
         [
-            .. ReplicaProblem.IfAny(ProblemCode.ReplayStalled, differs, isFollowing ? _runner.ReplayProblem : null),
-            .. ReplicaProblem.IfAny(ProblemCode.Settings, differs, _upkeep.DifferenceFromPrimary),
-            .. ReplicaProblem.IfAny(ProblemCode.ReplicationSlots, differs, isFollowing ? _upkeep.Slots.Lacking : null),
+            .. ReplicaProblem.IfAny(differs, isFollowing ? _runner.ReplayProblem : null),
+            .. ReplicaProblem.IfAny(differs, _upkeep.DifferenceFromPrimary),
+            .. ReplicaProblem.IfAny(differs, isFollowing ? _upkeep.Slots.Lacking : null),
         ];
     }
 

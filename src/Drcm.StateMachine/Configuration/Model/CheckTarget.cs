@@ -55,9 +55,6 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
         ("standby", CheckKind.Standby),
     ];
 
-    /// <summary>True if no process has to be started for a look.</summary>
-    public bool IsBuiltIn => Kind is not (CheckKind.Ocf or CheckKind.Program);
-
     /// <summary>The host that is asked over the network; null: none is.</summary>
     public string? Host =>
         Kind switch

@@ -15,9 +15,6 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Most reports of one node.</summary>
     public const int CountMax = 16;
 
-    /// <summary>Longest name of a copy. PostgreSQL truncates a longer <c>application_name</c>.</summary>
-    public const int CopyCharsMax = 63;
-
     /// <summary>Longest <see cref="LastWords"/>, because the reports of all databases have to fit into a datagram.
     /// </summary>
     public const int LastWordsCharsMax = 120;

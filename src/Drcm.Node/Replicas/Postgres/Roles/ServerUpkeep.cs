@@ -162,20 +162,20 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
         ];
         return
         [
-            .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.IgnoresReloads, unwritable),
-            .. AsProblems(ProblemCode.Settings, [SettingsRollout.Fault]),
-            .. AsProblems(ProblemCode.ReplicationSlots, [Slots.Problem]),
-            .. AsProblems(ProblemCode.Files, [new ServerFolders(context.Files).WhyNoLog()]),
-            .. AsProblems(ProblemCode.Tls, [await TlsFiles.FindAsync(session, cancellationToken)]),
+            .. ReplicaProblem.IfAny(ProblemEffects.IgnoresReloads, unwritable),
+            .. AsProblems([SettingsRollout.Fault]),
+            .. AsProblems([Slots.Problem]),
+            .. AsProblems([new ServerFolders(context.Files).WhyNoLog()]),
+            .. AsProblems([await TlsFiles.FindAsync(session, cancellationToken)]),
             .. settingProblems,
-            .. AsProblems(ProblemCode.ReplicationSlots, [.. await UnusedSlots.FindAsync(session, cancellationToken)]),
-            .. AsProblems(ProblemCode.Logins, [_loginProblem]),
+            .. AsProblems([.. await UnusedSlots.FindAsync(session, cancellationToken)]),
+            .. AsProblems([_loginProblem]),
             .. order is Serve ? await FindProblemsOfPrimaryAsync(session, cancellationToken) : [],
         ];
     }
 
-    private static IEnumerable<ReplicaProblem> AsProblems(ProblemCode code, string?[] texts) =>
-        texts.SelectMany(text => ReplicaProblem.IfAny(code, ProblemEffects.None, text));
+    private static IEnumerable<ReplicaProblem> AsProblems(string?[] texts) =>
+        texts.SelectMany(text => ReplicaProblem.IfAny(ProblemEffects.None, text));
 
     /// <summary>Sets restored data aside that nobody has asked for.</summary>
     public Task SetAsideUnusedRestoresAsync(CancellationToken cancellationToken) =>
@@ -207,12 +207,11 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
         CancellationToken cancellationToken
     ) =>
         [
-            .. AsProblems(ProblemCode.Files, [.. UnreadableFiles.Find(context.Files)]),
-            .. AsProblems(
-                ProblemCode.Settings,
-                [await SettingFaults.OfPortAsync(session, context.Database, context.Files.Port, cancellationToken)]
-            ),
-            .. AsProblems(ProblemCode.ReplayStalled, [await _unapplied.FindAsync(session, cancellationToken)]),
+            .. AsProblems([.. UnreadableFiles.Find(context.Files)]),
+            .. AsProblems([
+                await SettingFaults.OfPortAsync(session, context.Database, context.Files.Port, cancellationToken),
+            ]),
+            .. AsProblems([await _unapplied.FindAsync(session, cancellationToken)]),
         ];
 
     /// <summary>Masks the distribution's systemd unit, once. A server that was stopped when the database began has not

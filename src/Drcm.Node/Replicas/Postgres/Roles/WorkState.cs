@@ -39,14 +39,10 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
             var startEffects = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
             return
             [
-                .. ReplicaProblem.IfAny(ProblemCode.OrderFailed, ProblemEffects.HindersOrder | startEffects, LastError),
+                .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder | startEffects, LastError),
                 .. orderProblems,
                 .. _checkProblems.Where(found => !orderProblems.Any(listed => listed == Hindering(found))),
-                .. ReplicaProblem.IfAny(
-                    ProblemCode.PromotionFailed,
-                    ProblemEffects.PromotionAtRisk,
-                    RecentPromotionFailure.Reason
-                ),
+                .. ReplicaProblem.IfAny(ProblemEffects.PromotionAtRisk, RecentPromotionFailure.Reason),
             ];
         }
     }
@@ -111,7 +107,7 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
     /// <summary>Records why the present attempt waits, and clears the error of the attempt before.</summary>
     public void SetWaitReason(string why)
     {
-        _orderProblems = [new(ProblemCode.OrderWaits, ProblemEffects.HindersOrder, why)];
+        _orderProblems = [new(ProblemEffects.HindersOrder, why)];
         LastError = null;
     }
 
@@ -159,6 +155,5 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
             Effects = problem.Effects | ProblemEffects.HindersOrder,
         };
 
-    private ReplicaProblem[] PromotionProblems() =>
-        ReplicaProblem.IfAny(ProblemCode.PromotionFailed, ProblemEffects.HindersOrder, FailedPromotion);
+    private ReplicaProblem[] PromotionProblems() => ReplicaProblem.IfAny(ProblemEffects.HindersOrder, FailedPromotion);
 }

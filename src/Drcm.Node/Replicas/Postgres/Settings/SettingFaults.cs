@@ -125,14 +125,10 @@ internal static class SettingFaults
     {
         // A base backup uses two senders.
         var problems = (await session.AskAsync(UnsafeSettingsQuery, cancellationToken, $"{nodes + 1}")).ConvertAll(
-            row => new ReplicaProblem(
-                ProblemCode.Settings,
-                row[1] == "t" ? ProblemEffects.AsynchronousCommits : ProblemEffects.None,
-                row[0]!
-            )
+            row => new ReplicaProblem(row[1] == "t" ? ProblemEffects.AsynchronousCommits : ProblemEffects.None, row[0]!)
         );
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } locked)
-            problems.Add(new(ProblemCode.Logins, ProblemEffects.RefusesLogins, locked));
+            problems.Add(new(ProblemEffects.RefusesLogins, locked));
         problems.AddRange(
             await QueryProblemsAsync(session, [InvalidSettingsQuery], ProblemEffects.IgnoresReloads, cancellationToken)
         );
@@ -148,7 +144,7 @@ internal static class SettingFaults
             address is not null
             && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } notListening
         )
-            problems.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, notListening));
+            problems.Add(new(ProblemEffects.RefusesReplicas, notListening));
         return [.. problems];
     }
 
@@ -193,7 +189,7 @@ internal static class SettingFaults
         foreach (var query in queries)
         {
             var texts = (await session.AskAsync(query, cancellationToken)).Select(row => row[0]).OfType<string>();
-            problems.AddRange(texts.Select(text => new ReplicaProblem(ProblemCode.Settings, effect, text)));
+            problems.AddRange(texts.Select(text => new ReplicaProblem(effect, text)));
         }
         return problems;
     }

@@ -45,10 +45,7 @@ public sealed class ReplicaWaitsTests : IDisposable
         foreach (var seconds in pauses)
         {
             Assert.Equal(TimeSpan.FromSeconds(seconds), await _clock.NextWaitAsync());
-            Assert.Equal(
-                new ReplicaProblem(ProblemCode.OrderFailed, ProblemEffects.HindersOrder, "no primary"),
-                Assert.Single(driver.Problems)
-            );
+            Assert.Equal(new ReplicaProblem(ProblemEffects.HindersOrder, "no primary"), Assert.Single(driver.Problems));
             _clock.Advance(TimeSpan.FromSeconds(seconds));
         }
     }
@@ -100,7 +97,7 @@ public sealed class ReplicaWaitsTests : IDisposable
         (string?, string?) Texts() =>
             (state.Problems.TextFor(ProblemEffects.HindersOrder), state.Problems.TextFor(ProblemEffects.NeedsRepair));
 
-        state.SetCheckResult([new(ProblemCode.Files, default, "a"), new(ProblemCode.Tls, default, "b")]);
+        state.SetCheckResult([new(default, "a"), new(default, "b")]);
         Assert.Equal(("failed; a; b", "a; b"), Texts());
         state.LastError = "error";
         Assert.Equal(("error", "a; b"), Texts());

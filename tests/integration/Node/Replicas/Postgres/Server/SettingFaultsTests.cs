@@ -27,7 +27,6 @@ public sealed class SettingFaultsTests
 
         Assert.Equal(
             new ReplicaProblem(
-                ProblemCode.Settings,
                 ProblemEffects.AsynchronousCommits,
                 "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, "
                     + "so a takeover loses rows"
