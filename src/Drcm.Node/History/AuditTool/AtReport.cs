@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Views.History;
+
 namespace Drcm.Node.History.AuditTool;
 
 /// <summary><c>drcm audit --at</c>: the owner of each resource at a given time.</summary>
@@ -8,10 +10,11 @@ internal static class AtReport
         var at = arguments.At!.Value;
         var index = history.IndexAt(at);
         var next = history.IndexAfter(index);
+        var felt = new Outages(history, AuditSpan.All);
         var isInGap = history.Gaps().Any(g => g.To > index && (next == 0 || g.From < next));
         var owners = history
             .Slots()
-            .Select(s => OwnerAt.Of(history, s, index))
+            .Select(s => OwnerAt.Of(history, felt, s, index))
             .OfType<OwnerAt>()
             .Where(o =>
                 question.IsAbout(o.Slot)

@@ -53,9 +53,19 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
 
     public EventFilter Filter => new(null, Node, Resource) { Members = Members };
 
-    /// <summary>The question names this group.</summary>
-    public bool IsGroup(string group) =>
-        !Members.IsEmpty && (group == Resource || group.StartsWith($"{Resource}@", StringComparison.Ordinal));
+    /// <summary>Earlier releases stored no groups. The members that cm.cfg has now stand in for them.</summary>
+    public Outages OutagesIn(AuditQueries history, AuditSpan span) =>
+        Members.IsEmpty || history.Needs(span).Any(n => IsGroup(n.Subject))
+            ? new(history, span)
+            : new(
+                history,
+                span,
+                [.. history.Slots().Where(IsAsked).Select(s => new NeedRow(Resource!, s, false, 0, null))]
+            );
+
+    /// <summary>The groups that the question is about.</summary>
+    public string[] GroupsOf(Outages felt) =>
+        [.. felt.Groups.Where(g => (Resource is null || IsGroup(g)) && felt.MembersOf(g).Any(IsAbout))];
 
     public bool IsAbout(string slot) =>
         (Resource is null || IsAsked(slot)) && (Node is null || slot.EndsWith($"@{Node}", StringComparison.Ordinal));
@@ -76,15 +86,17 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
     }
 
     private static IEnumerable<NeedRow> GroupsIn(AuditQueries history) =>
-        history
-            .Needs(new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue))
-            .Where(n => ClientNeeds.IsGroup(n.Subject));
+        history.Needs(AuditSpan.All).Where(n => ClientNeeds.IsGroup(n.Subject));
 
     private static ShortNames NamesIn(AuditQueries history) =>
         ShortNames.Of(
             [.. history.Slots().Select(slot => (slot, ResourceOf(slot), NicknameOf(slot)))],
             history.Nodes().Concat(GroupsIn(history).Select(n => n.Subject.Split(':', '@')[1]))
         );
+
+    /// <summary>The question names this group.</summary>
+    private bool IsGroup(string group) =>
+        !Members.IsEmpty && (group == Resource || group.StartsWith($"{Resource}@", StringComparison.Ordinal));
 
     private bool IsAsked(string slot) => Members.Contains(ResourceOf(slot)) || IsResource(slot, Resource!);
 

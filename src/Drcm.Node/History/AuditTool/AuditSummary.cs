@@ -27,7 +27,7 @@ internal sealed record AuditSummary(
         AuditQueries history,
         AuditQuestion question,
         AuditSpan span,
-        ClientOutages felt,
+        Outages felt,
         IReadOnlyList<EventLine> events,
         DateTimeOffset now
     )
@@ -50,10 +50,10 @@ internal sealed record AuditSummary(
         ];
         var end = question.EndAt(now);
         var slots = known.Where(s => question.IsAbout(s) || movesOf.Contains(s)).ToArray();
-        var outages = slots.Concat(felt.Groups).ToDictionary(s => s, felt.Of, StringComparer.Ordinal);
+        var outages = slots.Concat(question.GroupsOf(felt)).ToDictionary(s => s, felt.Of, StringComparer.Ordinal);
         ImmutableArray<AvailabilityLine> groups =
         [
-            .. felt.Groups.Select(g => Line(g, felt.MembersOf(g))).OfType<AvailabilityLine>(),
+            .. question.GroupsOf(felt).Select(g => Line(g, felt.MembersOf(g))).OfType<AvailabilityLine>(),
         ];
         return new AuditSummary(
             [.. question.Members.IsEmpty ? [] : groups, .. slots.Select(s => Line(s, [s])).OfType<AvailabilityLine>()],
@@ -73,7 +73,7 @@ internal sealed record AuditSummary(
         {
             var present = members
                 .Where(knownSlots.Contains)
-                .Select(s => Present(history, s, felt.FirstStart(s), question.Since, end))
+                .Select(s => Present(history, s, felt, question.Since, end))
                 .ToArray();
             var line =
                 present.Length == 0
@@ -126,12 +126,13 @@ internal sealed record AuditSummary(
     private static (DateTimeOffset From, DateTimeOffset To) Present(
         AuditQueries history,
         string slot,
-        DateTimeOffset? started,
+        Outages felt,
         DateTimeOffset since,
         DateTimeOffset until
     )
     {
-        var first = started ?? history.FirstSeen(slot);
+        var seen = history.FirstSeen(slot);
+        var first = felt.FirstStart(slot, seen) ?? seen;
         var last = history.LastSeen(slot) ?? until;
         return (first > since ? first : since, last < until ? last : until);
     }

@@ -21,17 +21,18 @@ internal sealed class IncidentTable
 
     private readonly List<List<OutageLine>> _incidents = [];
     private readonly AuditQueries _history;
-    private readonly ClientOutages _felt;
-    private readonly OutageLinks _links;
-    private readonly ILookup<string, FailureRow> _failures;
+    private readonly Outages _felt;
+    private readonly Dictionary<string, HashSet<string>> _involved = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Slot, long Index), string?> _nodes = [];
+    private readonly ILookup<string?, EventLine> _failures;
 
     /// <param name="outages">Of slots and groups.</param>
-    public IncidentTable(AuditQueries history, AuditSpan span, ClientOutages felt, IEnumerable<OutageLine> outages)
+    public IncidentTable(AuditQueries history, AuditSpan span, Outages felt, IEnumerable<OutageLine> outages)
     {
-        (_history, _felt, _links) = (history, felt, new OutageLinks(history, felt));
+        (_history, _felt) = (history, felt);
         _failures = history
-            .Failures(span.After, span.UpTo)
-            .Where(f => f is { IsOfStart: true, IsRepaired: false })
+            .Effective(span.After + 1, span.UpTo, null, "resource.failed")
+            .Where(Outages.IsOfStart)
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
         var recent = new List<List<OutageLine>>();
         foreach (var outage in outages.OrderBy(o => o.From).ThenBy(o => o.Slot, StringComparer.Ordinal))
@@ -79,7 +80,42 @@ internal sealed class IncidentTable
         var pause = next.Cause is "operator" or "stopped" ? TimeSpan.Zero : PauseMax;
         return incident.Exists(o => !(next.From - o.Until > (o.Why == next.Why ? PauseMax : pause)))
             && (Effect(next) > 0 || incident.Find(o => Effect(o) == 0) is not { } lead || lead.Cause == next.Cause)
-            && incident.Exists(o => _links.AreLinked(o, next));
+            && incident.Exists(o => AreLinked(o, next));
+    }
+
+    /// <summary>Whether two outages of the same time can have one cause.</summary>
+    private bool AreLinked(OutageLine a, OutageLine b)
+    {
+        if (a.Why == b.Why || Involved(a.Slot).Overlaps(Involved(b.Slot)))
+            return true;
+        // drcm does not know what a check depends on, and a stop may be for any resource of its node.
+        if (a.Cause is "check" or "stopped" || b.Cause is "check" or "stopped")
+            return NodeOf(a) == NodeOf(b);
+        if (IsOwn(a) || IsOwn(b) || (a.Cause, b.Cause) is ("primary", "primary"))
+            return false;
+        return (IsOfCluster(a) && IsOfCluster(b)) || NodeOf(a) == NodeOf(b);
+    }
+
+    /// <summary>The fault is in the resource itself.</summary>
+    private static bool IsOwn(OutageLine outage) => outage.Cause is Outages.RepairCause or "failures" or "failed_stop";
+
+    /// <summary>One such cause can stop resources on several nodes.</summary>
+    private static bool IsOfCluster(OutageLine outage) =>
+        outage.Cause is "operator" or "configuration" or "failback" or "first_start" or "reboot" or "gap";
+
+    /// <summary>A slot or group, and the slots that it needs.</summary>
+    private HashSet<string> Involved(string subject) =>
+        _involved.TryGetValue(subject, out var known)
+            ? known
+            : _involved[subject] = new([subject, .. _felt.MembersOf(subject)], StringComparer.Ordinal);
+
+    /// <summary>The node on which the outage began. Its own entry may already have the next owner.</summary>
+    private string? NodeOf(OutageLine outage)
+    {
+        (string Slot, long Index) key = (outage.BecauseOf ?? outage.Slot, outage.Index - 1);
+        return _nodes.TryGetValue(key, out var known)
+            ? known
+            : _nodes[key] = _history.NewestOwnership(key.Slot, key.Index)?.Owner;
     }
 
     private static string Lasted(OutageLine outage) =>
@@ -111,8 +147,8 @@ internal sealed class IncidentTable
             return null;
         var first = incident.Where(o => o.Cause != "check").Min(o => o.Index);
         var origin = _history
-            .Effective(first - EntriesBefore, first)
-            .LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested");
+            .Effective(first - EntriesBefore, first, null, "cluster.stop_requested", "cluster.start_requested")
+            .LastOrDefault();
         return origin is { Event: "cluster.stop_requested" } ? origin.Reason.Split(": ")[0] : null;
     }
 

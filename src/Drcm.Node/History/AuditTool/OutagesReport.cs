@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Views.History;
+
 namespace Drcm.Node.History.AuditTool;
 
 /// <summary><c>drcm audit --outages</c>: all outages, the longest first.</summary>
@@ -6,7 +8,7 @@ internal static class OutagesReport
     public static void Print(AuditQueries history, AuditQuestion question, AuditArguments arguments, TextWriter output)
     {
         var span = history.Span(question.Since, question.Until);
-        var felt = new ClientOutages(history, question, span);
+        var felt = question.OutagesIn(history, span);
         var (slots, groups) = Asked(history, question, felt);
         var listed = Lines(question.Members.IsEmpty ? slots : [.. groups, .. slots]);
         var report = new AuditJsonOutages(question.Since, question.Until, listed) { Groups = Lines(groups) };
@@ -69,7 +71,7 @@ internal static class OutagesReport
         AuditQuestion question,
         DateTimeOffset now,
         bool isLongestFirst,
-        ClientOutages felt
+        Outages felt
     )
     {
         var (slots, groups) = Asked(history, question, felt);
@@ -88,7 +90,7 @@ internal static class OutagesReport
     private static (OutageRow[] Slots, OutageRow[] Groups) Asked(
         AuditQueries history,
         AuditQuestion question,
-        ClientOutages felt
+        Outages felt
     ) =>
         (
             [
@@ -98,6 +100,6 @@ internal static class OutagesReport
                     .SelectMany(felt.Of)
                     .Where(o => question.IsAbout(o.Slot) || (question.Resource is null && o.Owner == question.Node)),
             ],
-            [.. felt.Groups.SelectMany(felt.Of)]
+            [.. question.GroupsOf(felt).SelectMany(felt.Of)]
         );
 }

@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Views.History;
+
 namespace Drcm.Node.History.AuditTool;
 
 /// <summary>Who owned a slot at a moment.</summary>
@@ -16,11 +18,10 @@ internal sealed record OwnerAt(
 )
 {
     /// <summary>The owner after this entry; null: the slot was not in the configuration.</summary>
-    public static OwnerAt? Of(AuditQueries history, string slot, long index)
+    public static OwnerAt? Of(AuditQueries history, Outages felt, string slot, long index)
     {
         var ownership = history.NewestOwnership(slot, index) is { } row && row.Holds(index) ? row : null;
-        var outage =
-            history.NewestOutage(slot, index) is { } gone && gone.Holds(index) ? history.SinceStop(gone) : null;
+        var outage = history.NewestOutage(slot, index) is { } gone && gone.Holds(index) ? felt.SinceStop(gone) : null;
         if (outage?.FromIndex > index)
             outage = null;
         if (ownership is not null)

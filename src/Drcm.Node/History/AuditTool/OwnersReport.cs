@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Views.History;
+
 namespace Drcm.Node.History.AuditTool;
 
 /// <summary><c>drcm audit --owners</c>: the owners of each resource, and from when to when.</summary>
@@ -90,7 +92,7 @@ internal static class OwnersReport
 
     private static ImmutableArray<OutageLine> Outages(AuditQueries history, AuditQuestion question, DateTimeOffset now)
     {
-        var felt = new ClientOutages(history, question, history.Span(question.Since, question.Until));
+        var felt = question.OutagesIn(history, history.Span(question.Since, question.Until));
         return
         [
             .. history

@@ -29,7 +29,7 @@ internal static class TimelineReport
             return;
         }
         var kept = events.ToArray();
-        var felt = new ClientOutages(history, question, span);
+        var felt = question.OutagesIn(history, span);
         var summary = AuditSummary.Of(history, question, span, felt, kept, arguments.Now);
         if (arguments.Format == AuditFormat.Json)
         {
@@ -53,7 +53,7 @@ internal static class TimelineReport
         output.Write("\nIncidents\n");
         output.Write(OutagesReport.Incidents(history, question, arguments.Now, isLongestFirst: false, felt));
         output.Write("\nTimeline\n");
-        var groups = new GroupEvents(felt.Groups.Select(group => (group, felt.MembersOf(group))));
+        var groups = new GroupEvents(question.GroupsOf(felt).Select(group => (group, felt.MembersOf(group))));
         var shown = arguments.IsBrief ? [.. groups.Fold(kept).Where(IsMain).TakeLast(BriefMax)] : kept;
         foreach (var line in shown)
         {

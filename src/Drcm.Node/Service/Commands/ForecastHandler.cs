@@ -9,6 +9,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Data.Sqlite;

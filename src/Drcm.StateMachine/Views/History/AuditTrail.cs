@@ -102,7 +102,14 @@ public sealed class AuditTrail
             if (isLost)
                 rows.OwnershipEnded(id, former!.Token, moment, EndOf(id, cause, former));
             if (isOut)
-                BeginOutage(id, moment, cause, entry.Reason, rows, DelayOf(entry.Event, former, moment));
+                BeginOutage(
+                    id,
+                    moment,
+                    cause,
+                    entry.Reason,
+                    rows,
+                    DelayOf(entry.Event, before, moment.At - former?.Since)
+                );
         }
         if (slot is { Owner: { } owner } && (former?.Owner is null || slot.Token != former.Token))
             BeginOwnership(slot, owner, moment, rows);
@@ -129,18 +136,8 @@ public sealed class AuditTrail
 
     /// <summary>How long the event has waited for the log. Limited to the time since the slot started, because a clock
     /// may have been set.</summary>
-    private TimeSpan DelayOf(ClusterEvent @event, SlotState? former, AuditMoment moment)
-    {
-        var delay = @event switch
-        {
-            NodeDown e => e.Delay,
-            NodeStarted e => e.Delay,
-            ResourceStopped e => e.Delay,
-            SlotRevoked => HungPrimary.TimeOf(State, former),
-            _ => TimeSpan.Zero,
-        };
-        return moment.At - former?.Since is { Ticks: > 0 } age ? TimeOrder.Earliest(delay, age) : TimeSpan.Zero;
-    }
+    private TimeSpan DelayOf(ClusterEvent fault, ClusterState before, TimeSpan? age) =>
+        age > TimeSpan.Zero ? TimeOrder.Earliest(Outages.DelayOf(fault, before, State), age.Value) : TimeSpan.Zero;
 
     private void BeginOutage(
         SlotId slot,

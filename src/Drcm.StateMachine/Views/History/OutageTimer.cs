@@ -37,22 +37,8 @@ public sealed class OutageTimer
         _state = state;
         if (ReferenceEquals(before.Slots, state.Slots) && ReferenceEquals(before.Nodes, state.Nodes))
             return;
-        // The fault came before its event.
-        var silence = events
-            .Where(e => e.IsEffective)
-            .Max(e =>
-                e.Event.Event switch
-                {
-                    NodeDown { Delay.Ticks: > 0 } late => state.Definition!.Timing.DeadAfter + late.Delay,
-                    NodeDown down => heardAgo(down.Node),
-                    NodeStarted rebooted => rebooted.Delay,
-                    ResourceStopped stopped => stopped.Delay,
-                    SlotRevoked revoked => HungPrimary.TimeOf(state, before.Slots.GetValueOrDefault(revoked.Slot)),
-                    ResourceFailed failed => HungPrimary.TimeOf(state, before.Slots.GetValueOrDefault(failed.Slot)),
-                    _ => null,
-                }
-            );
-        var began = now - (silence ?? TimeSpan.Zero);
+        var ages = events.Where(e => e.IsEffective).Select(e => Outages.AgeOf(e.Event.Event, before, state, heardAgo));
+        var began = now - ages.DefaultIfEmpty().Max();
         var changed = state
             .Table.ChangedSince(before.Table)
             .Concat(Availability.CutOff(before))

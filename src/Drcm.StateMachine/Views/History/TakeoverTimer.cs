@@ -45,18 +45,14 @@ public sealed class TakeoverTimer
                 continue;
             switch (applied.Event.Event)
             {
-                // An expiry takes D, also if keep-alives still arrive here, as over a one-way link.
-                case NodeDown e when e.Delay.Ticks > 0 || heardAgo(e.Node) < state.Definition!.Timing.DeadAfter:
-                    Lose(e.Node, AuditCause.Death, now - e.Delay - state.Definition!.Timing.DeadAfter);
-                    break;
                 case NodeDown e:
-                    Lose(e.Node, AuditCause.Death, now - (heardAgo(e.Node) ?? TimeSpan.Zero));
+                    Lose(e.Node, AuditCause.Death, now - Outages.AgeOf(e, _before, state, heardAgo));
                     break;
                 case NodeFenced e:
                     Lose(e.Node, AuditCause.Fenced, now);
                     break;
                 case NodeStarted e when HasNewBoot(e):
-                    Lose(e.Node, AuditCause.Reboot, now - e.Delay);
+                    Lose(e.Node, AuditCause.Reboot, now - Outages.AgeOf(e, _before, state, heardAgo));
                     break;
                 case SlotRevoked e when state.Slots.TryGetValue(e.Slot, out var slot) && slot.Owner is { } owner:
                     var cause = AuditCauses.OfRevoked(applied.Event);

@@ -1,4 +1,5 @@
 using Drcm.Node.History.AuditTool;
+using Drcm.StateMachine.Views.History;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
@@ -12,7 +13,7 @@ public sealed class OwnershipRowTests
     [InlineData("failback", "failback", "failback")]
     [InlineData("failback", "operator", "failback")]
     [InlineData("start", "first_start", "start")]
-    public void Of_HomeTakesOverFromALostNode_IsATakeover(string stored, string cause, string kind)
+    public void Ownership_HomeTakesOverFromALostNode_IsATakeover(string stored, string cause, string kind)
     {
         using var database = new SqliteConnection("Data Source=:memory:");
         database.Open();
@@ -23,7 +24,7 @@ public sealed class OwnershipRowTests
         using var row = question.ExecuteReader();
         Assert.True(row.Read());
 
-        Assert.Equal(kind, OwnershipRow.Of(row).Kind);
+        Assert.Equal(kind, AuditRecords.Ownership(row).Kind);
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using Drcm.Node.History.AuditTool;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.History;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.History;
@@ -58,7 +59,7 @@ public sealed class PlannedOutageTests : IDisposable
 
         Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
         using var history = AuditQueries.Open(_file.Path);
-        Assert.False(OwnerAt.Of(history, $"{slot.Id}", revoked.Index)!.IsRunning);
+        Assert.False(OwnerAt.Of(history, new(history, AuditSpan.All), $"{slot.Id}", revoked.Index)!.IsRunning);
     }
 
     [Fact]
@@ -98,7 +99,7 @@ public sealed class PlannedOutageTests : IDisposable
     {
         using var history = AuditQueries.Open(_file.Path);
         var span = history.Span(DateTimeOffset.UnixEpoch, _log.At + TimeSpan.FromDays(1));
-        return [.. history.Slots().SelectMany(s => history.Outages(s, span))];
+        return [.. history.Slots().SelectMany(new Outages(history, span).Own)];
     }
 
     /// <summary>An entry after the end of the log.</summary>

@@ -1,11 +1,15 @@
-namespace Drcm.Node.History.AuditTool;
+using Drcm.StateMachine.Reconciliation;
 
-/// <summary>Adds the time in which a slot had failed or ended on its owner to its stored outages. The slot stays
-/// started in the log meanwhile, so this time is found in the events and in the runs of scripts.</summary>
-internal sealed class Repairs
+namespace Drcm.StateMachine.Views.History;
+
+/// <summary>The time in which a slot had failed or ended on its owner. The slot stays started in the log meanwhile, so
+/// this time is found in the events and in the runs of scripts.</summary>
+public sealed partial class Outages
 {
     /// <summary>The cause of an outage that ended with a new start on the same node.</summary>
-    public const string Cause = "repair";
+    public const string RepairCause = "repair";
+
+    private const string Repaired = "resource.repaired";
 
     /// <summary>A repair may begin before the reported time, or end after it. This many entries around it are
     /// searched.</summary>
@@ -20,68 +24,66 @@ internal sealed class Repairs
     /// <summary>Most time from a restart to the monitor that finds its crash in the journal.</summary>
     private static readonly TimeSpan CrashLag = TimeSpan.FromSeconds(3);
 
-    private readonly AuditQueries _history;
-    private readonly ILookup<string, FailureRow> _failures;
-    private readonly ILookup<string, OutageRow> _restarts;
-    private readonly long _after;
-    private readonly long _upTo;
-    private readonly long _loggedFrom;
+    /// <summary>How long after a failure the start that repaired it is looked for.</summary>
+    private static readonly TimeSpan RepairMax = TimeSpan.FromHours(1);
 
-    public Repairs(AuditQueries history, AuditSpan span)
-    {
-        (_history, _after, _upTo, _loggedFrom) = (
-            history,
-            span.After,
-            span.Before,
-            history.RepairsFrom is > 0 and var from ? from : long.MaxValue
-        );
-        _failures = history
-            .Failures(span.After - EntriesAround, Math.Min(span.Before, history.Applied) + EntriesAround)
+    /// <summary>After this entry, the log has the end of each repair.</summary>
+    private readonly long _loggedFrom = history.RepairsFrom is > 0 and var from ? from : long.MaxValue;
+
+    private long Last => Math.Min(span.Before, history.Applied);
+
+    private ILookup<string?, EventLine> Failures =>
+        field ??= history
+            .Effective(span.After - EntriesAround + 1, Last + EntriesAround, null, "resource.failed", Repaired)
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
-        _restarts = history.Restarts(span.After, span.Before).ToLookup(r => r.Slot, StringComparer.Ordinal);
-    }
 
-    /// <param name="stored">The stored outages of the slot, in the order of the log.</param>
-    /// <returns>All its outages, in the order of the log.</returns>
-    public List<OutageRow> AddTo(string slot, IEnumerable<OutageRow> stored)
+    /// <summary>The restarts that drcm has not made.</summary>
+    private ILookup<string?, EventLine> Restarts =>
+        field ??= history
+            .Effective(span.After + 1, Last, null, "resource.restarted")
+            .ToLookup(r => r.Slot, StringComparer.Ordinal);
+
+    /// <summary>A start has failed, so the resource did not run before either.</summary>
+    public static bool IsOfStart(EventLine failure) => FailureDetail.IsOfStart(failure.Detail ?? "");
+
+    private IEnumerable<OutageRow> WithRepairs(string slot)
     {
-        var all = WithFailures(slot, stored);
+        var all = WithFailures(slot);
         var known = all.ToArray();
-        foreach (var restart in _restarts[slot])
+        foreach (var line in Restarts[slot])
         {
+            var restart = Repair(line, line, null) with { From = line.At - TimeIn(line) };
             // A crash is also a failure, which is found when the resource runs again, or a monitor later.
             var failure = Array.Find(known, o =>
-                o.Cause is Cause or "failures" && o.From >= restart.From && o.From <= restart.Until + CrashLag
+                o.Cause is RepairCause or "failures" && o.From >= restart.From && o.From <= restart.Until + CrashLag
             );
             if (failure is not null && all.Remove(failure))
                 all.Add(failure with { From = restart.From, Until = EndOf(failure, restart) });
             else
-                all.Add(restart with { Owner = _history.NewestOwnership(slot, restart.FromIndex - 1)?.Owner });
+                all.Add(restart with { Owner = history.NewestOwnership(slot, restart.FromIndex - 1)?.Owner });
         }
-        return [.. all.OrderBy(o => o.FromIndex)];
+        return all.OrderBy(o => o.FromIndex);
 
         static DateTimeOffset? EndOf(OutageRow failure, OutageRow restart) =>
             failure.Until == failure.From ? restart.Until : failure.Until;
     }
 
-    private List<OutageRow> WithFailures(string slot, IEnumerable<OutageRow> stored)
+    private List<OutageRow> WithFailures(string slot)
     {
-        var all = stored.ToList();
-        if (!_failures.Contains(slot))
-            return all;
+        var all = Stored(slot).ToList();
         var byIndex = all.ToArray();
-        foreach (var failures in _failures[slot].GroupBy(f => f.Token))
+        foreach (var failures in Failures[slot].GroupBy(f => f.Token!.Value))
         {
-            if (_history.NewestOwnership(slot, failures.Key) is not { Started: { } started } owned)
+            if (history.NewestOwnership(slot, failures.Key) is not { Started: { } started } owned)
                 continue;
             if (WasOverBefore(owned))
                 continue;
             var next = Array.Find(byIndex, o => o.StoredIndex > owned.Token);
-            FailureRow[] running = [.. failures.Where(f => f.At > started && !(f.Index > next?.StoredIndex))];
+            EventLine[] running = [.. failures.Where(f => f.At > started && !(f.Index > next?.StoredIndex))];
             var ranSince = started;
-            foreach (var chain in Chains(running).Where(c => c[0].Index <= _upTo))
+            foreach (var chain in Chains(running).Where(c => c[0].Index <= span.Before))
             {
-                var repair = Of(owned, chain, ranSince);
+                var repair = RepairOf(owned, chain, ranSince);
                 if (repair.IsExact)
                     ranSince = repair.Until ?? ranSince;
                 if (next is null || chain[^1] != running[^1] || !LeadsTo(repair, chain[^1], next))
@@ -97,21 +99,21 @@ internal sealed class Repairs
     /// to none of the outages of that time.</summary>
     private bool WasOverBefore(OwnershipRow owned) =>
         owned.UntilIndex is { } until
-        && until <= _after
-        && _history.NewestOutage(owned.Slot, until)?.Holds(_after) != true;
+        && until <= span.After
+        && history.NewestOutage(owned.Slot, until)?.Holds(span.After) != true;
 
     /// <summary>A failure of a running resource, with the failed starts after it, and with the end of the
     /// repair.</summary>
-    private List<List<FailureRow>> Chains(FailureRow[] failures)
+    private List<List<EventLine>> Chains(EventLine[] failures)
     {
-        var chains = new List<List<FailureRow>>();
+        var chains = new List<List<EventLine>>();
         foreach (var failure in failures)
         {
             var continues =
                 chains.Count > 0
-                && chains[^1][^1] is { IsRepaired: false } last
-                && (last.Index > _loggedFrom || failure.IsOfStart);
-            if (!continues && failure.IsRepaired)
+                && chains[^1][^1] is { Event: not Repaired } last
+                && (last.Index > _loggedFrom || IsOfStart(failure));
+            if (!continues && failure.Event == Repaired)
                 continue;
             if (!continues)
                 chains.Add([]);
@@ -121,9 +123,9 @@ internal sealed class Repairs
     }
 
     /// <summary>The owner has not repaired the slot: it had to give it away.</summary>
-    private bool LeadsTo(OutageRow repair, FailureRow last, OutageRow next) =>
+    private bool LeadsTo(OutageRow repair, EventLine last, OutageRow next) =>
         last.Index > _loggedFrom
-            ? !last.IsRepaired
+            ? last.Event != Repaired
             : next.From - last.At <= Lag && (next.Cause == "failures" || !repair.IsExact || repair.Until >= next.Since);
 
     private static OutageRow Joined(OutageRow repair, OutageRow next) =>
@@ -139,28 +141,15 @@ internal sealed class Repairs
     /// <summary>The node that ran the scripts knows more than the log. Below feature level 3, only that node knows
     /// when the slot ran again.</summary>
     /// <param name="ranSince">Its start before these failures.</param>
-    private OutageRow Of(OwnershipRow owned, List<FailureRow> chain, DateTimeOffset ranSince)
+    private OutageRow RepairOf(OwnershipRow owned, List<EventLine> chain, DateTimeOffset ranSince)
     {
         var (first, last) = (chain[0], chain[^1]);
-        var repair = new OutageRow(
-            owned.Slot,
-            first.Index,
-            first.At,
-            TimeSpan.Zero,
-            Cause,
-            first.Reason,
-            last.Index,
-            last.At,
-            owned.Owner
-        )
-        {
-            IsExact = last.Index > _loggedFrom,
-        };
-        if (repair.IsExact && !last.IsRepaired)
+        var repair = Repair(first, last, owned.Owner) with { IsExact = last.Index > _loggedFrom };
+        if (repair.IsExact && last.Event != Repaired)
             return repair with { UntilIndex = owned.UntilIndex, Until = owned.Until, Owner = null };
-        var failed = chain.FindLast(f => !f.IsRepaired)!;
-        var runs = _history
-            .Runs(owned, first.At - Confirmation, last.At + (repair.IsExact ? Lag : AuditQueries.RepairMax))
+        var failed = chain.FindLast(f => f.Event != Repaired)!;
+        var runs = history
+            .Runs(owned, first.At - Confirmation, last.At + (repair.IsExact ? Lag : RepairMax))
             .Where(r => r.Ended > ranSince)
             .ToArray();
         var start = Array.FindIndex(runs, r => r.IsGoodStart && r.Ended >= failed.At - Lag);
@@ -170,4 +159,7 @@ internal sealed class Repairs
         var until = repair.IsExact ? last.At : runs[start].Ended;
         return repair with { From = began < first.At ? began : first.At, Until = until, IsExact = true };
     }
+
+    private static OutageRow Repair(EventLine first, EventLine last, string? owner) =>
+        new(first.Slot!, first.Index, first.At, TimeSpan.Zero, RepairCause, first.Reason, last.Index, last.At, owner);
 }
