@@ -30,15 +30,20 @@ public sealed partial class Outages
             || !former.Holds(row.FromIndex)
         )
             return row;
-        var broken = history
-            .Effective(row.FromIndex + 1, former.UntilIndex ?? history.Applied, null, "resource.unknown", "node.down")
-            .FirstOrDefault(e => e.Event == "node.down" ? e.Node == former.Owner : e.Slot == row.Slot);
+        var last = former.UntilIndex ?? history.Applied;
+        var faults = history
+            .Effective(row.FromIndex + 1, last, null, "resource.unknown", "node.down", "node.started")
+            .Where(e => e.Slot is null ? e.Node == former.Owner : e.Slot == row.Slot)
+            .ToArray();
+        var broken = Array.Find(faults, e => e.Event != "node.started");
         var answers = SlotId.TryParse(row.Slot, out var id) && ClientNeeds.Answers(id.Resource.Kind);
         if ((broken?.Index ?? former.UntilIndex, broken?.At ?? former.Until) is not ({ } end, { } endAt))
             return answers && row.UntilIndex is null ? InTurn(row, history.Applied + 1) : null;
         if (row.UntilIndex <= end)
             return null;
-        var estimate = answers ? InTurn(row, end) : SinceStopped(row, end, endAt);
+        // If the owner was lost or its daemon restarted, the stop may have ended long before its event.
+        var isLost = Array.Exists(faults, e => e.Slot is null && e.Index <= end);
+        var estimate = answers || isLost ? InTurn(row, end) : SinceStopped(row, end, endAt);
         return history.Runs(former, row.From, endAt + ClockError).Where(r => r.IsStop).MinBy(r => r.Began) is { } stop
             ? estimate with
             {

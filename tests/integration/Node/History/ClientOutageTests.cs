@@ -63,6 +63,23 @@ public sealed class ClientOutageTests : IDisposable
         Assert.Equal([21.5, 21.5], Sums("group:shop", Address));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Outages_OwnerIsLostBeforeItReportsAStop_BeginWithTheOrder(bool hasRebooted)
+    {
+        _log.Revoke(100, CauseCode.Shutdown, Proxy);
+        _log.At(
+            700,
+            hasRebooted
+                ? new NodeStarted(N1, new Incarnation(2), "next")
+                : new NodeDown(N1, _log.State.Nodes[N1].Round, [N2, new("n3")])
+        );
+        _log.Start(701, Proxy, "n2");
+
+        Assert.Equal([$"{Proxy} 100-701 shutdown"], Outages("--resource=ip:proxy"));
+    }
+
     [Fact]
     public void Outages_RepairOnThisNode_LastsFromTheFailedMonitorToTheStart()
     {
