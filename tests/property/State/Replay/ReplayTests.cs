@@ -1,4 +1,4 @@
-using Drcm.Property.Tests.Views.Audit;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;

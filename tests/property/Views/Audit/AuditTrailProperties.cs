@@ -1,4 +1,5 @@
 using Drcm.Property.Tests.State;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;

@@ -1,4 +1,5 @@
 using Drcm.Property.Tests.Decisions.Scenarios;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
@@ -29,10 +30,10 @@ public sealed class AuditTrailTests
     {
         var tables = Play(story);
 
-        var newest = tables.Owned.Values.Where(o => o.Slot.ToString() == slot).MaxBy(o => o.Token)!;
+        var newest = tables.Owned.Values.Where(o => o.Slot == slot).MaxBy(o => o.Token)!;
 
-        Assert.Equal(expected, $"{newest.Kind.ToString().ToLowerInvariant()} {newest.Cause.Word()}");
-        Assert.True(newest.IsStarted);
+        Assert.Equal(expected, $"{newest.Kind} {newest.Cause}");
+        Assert.NotNull(newest.Started);
     }
 
     [Fact]
@@ -40,12 +41,12 @@ public sealed class AuditTrailTests
     {
         var tables = Play("die n1|expire n1 by n2 n3|run");
 
-        var outage = tables.Lost.Values.Last(o => o.Slot.ToString() == "ip:web1@n1");
+        var outage = tables.Lost.Values.Last(o => o.Slot == "ip:web1@n1");
 
-        Assert.Equal(AuditCause.Death, outage.Cause);
+        Assert.Equal("death", outage.Cause);
         Assert.Equal(_run.Cluster.State.Definition!.Timing.DeadAfter, outage.Silence);
         Assert.NotNull(outage.Until);
-        Assert.NotEqual("n1", outage.Owner!.Value.Value);
+        Assert.NotEqual("n1", outage.Owner);
     }
 
     /// <summary>n1 has no majority that could record its shutdown, unless it outlasts that time.</summary>
@@ -57,7 +58,7 @@ public sealed class AuditTrailTests
     {
         var tables = Play($"upgrade n1 n2 n3|leader n2|run|leave n3|run|leave n2|run|{story}");
 
-        Assert.Equal(expected, tables.Lost.Values.Last(o => o.Slot.ToString() == "ip:web1@n1").Cause);
+        Assert.Equal(expected.Word(), tables.Lost.Values.Last(o => o.Slot == "ip:web1@n1").Cause);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Drcm.Simulation.Cluster;
+using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
@@ -34,7 +35,7 @@ public sealed class LostLeaseStories
         var (tables, timer) = Record(cut);
 
         var deadAfter = _world.Definition.Timing.DeadAfter;
-        var audited = tables.Lost.Values.Where(outage => outage.Slot == Address.Id).Max(outage => outage.Silence);
+        var audited = tables.Lost.Values.Where(outage => outage.Slot == $"{Address.Id}").Max(outage => outage.Silence);
         Assert.InRange(audited, cut - deadAfter, cut + deadAfter);
         Assert.InRange(timer.Read(_world.Now)[$"{Address.Id}"], cut - deadAfter, cut + (2 * deadAfter));
         if (doesOwnerReturn)
@@ -49,7 +50,7 @@ public sealed class LostLeaseStories
         owner.PowerOff(10 * off);
         _world.Hosts.Values.First(host => host != owner).PowerOff(off);
 
-        var outages = Record(off).Tables.Lost.Values.Where(outage => outage.Slot == Address.Id);
+        var outages = Record(off).Tables.Lost.Values.Where(outage => outage.Slot == $"{Address.Id}");
 
         Assert.InRange(outages.Max(outage => outage.Silence), off, off + (3 * _world.Definition.Timing.DeadAfter));
     }

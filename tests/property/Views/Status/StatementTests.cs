@@ -92,6 +92,23 @@ public sealed class StatementTests
         Assert.True(run.Violation.Length == 0, run.World.Story);
     }
 
+    /// <summary>No majority is left to record the stop of an address.</summary>
+    [Theory]
+    [InlineData(624, 11_966)] // The owner is declared dead.
+    [InlineData(1774, 5085)] // Its next daemon reports the stop.
+    public void Run_AllHostsAreShutDown_RecordsTheOutage(int seed, int time)
+    {
+        FaultStep[] steps =
+        [
+            FaultStep.Parse($"+2000 shutdown-all n1 - {time}"),
+            FaultStep.Parse($"+0 check-outages n1 - {time + 10_000}"),
+        ];
+
+        var world = Holds(new ClusterOptions().StoryOf((ulong)seed) with { Steps = steps });
+
+        Assert.Contains("outage", world.Statements!.Counts.Keys);
+    }
+
     /// <summary>The new daemon releases first, and then reads a log in which its slots had earlier tokens.</summary>
     [Theory]
     [InlineData("wait")]
@@ -112,6 +129,34 @@ public sealed class StatementTests
         var world = Holds(new ClusterOptions { Nodes = 3 }.StoryOf(1) with { Steps = steps, Snapshots = 0 });
 
         Assert.Contains("outage", world.Statements!.Counts.Keys);
+    }
+
+    [Fact]
+    public void Run_OutageOfADatabaseBeginsWithItsEvent_IsCaughtBySomeSeed()
+    {
+        var (options, broken) = (
+            new ClusterOptions { IsLasting = true, HasDatabase = true },
+            StatementBreaks.All["outage-from-its-event"].Rules
+        );
+        var rules = StatementRules.All with
+        {
+            Outages = (all, subject) =>
+                subject.StartsWith("postgres:", StringComparison.Ordinal)
+                    ? broken.Outages(all, subject)
+                    : all.Of(subject),
+        };
+
+        var violations =
+            from seed in Enumerable.Range(1, 200)
+            let story = options.StoryOf((ulong)seed)
+            where story.Steps[^1].Verb == "check-outages"
+            select new ClusterRun(story, Checked with { Statements = rules }).Run(mustSettle: false).Violation;
+
+        Assert.Contains(
+            "says 'outage', but postgres:shop@n1",
+            violations.First(v => v.Length > 0),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>The daemon learns of the end of the process before its slow poll has seen the server stop.</summary>

@@ -17,6 +17,9 @@ internal static class LastingStories
     /// <summary>The remainder of those among them in which daemons die, and their hosts stay on.</summary>
     private const int DaemonTurn = 14;
 
+    /// <summary>The remainder of those among them in which resources are stopped in order.</summary>
+    private const int StopTurn = 24;
+
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(10);
 
@@ -30,7 +33,7 @@ internal static class LastingStories
         var random = new SplitMix64(story.Seed ^ 0x1F83D9AB);
         var nodes = Shuffled();
         if (story.Seed % 5 == OutageTurn && !isOfDisks)
-            return story with { Steps = Outage(random, nodes, isOfDaemons: story.Seed % 25 == DaemonTurn) };
+            return story with { Steps = Outage(random, nodes, story.Seed % 25) };
         var isWish = random.Chance(0.3) && !isOfDisks;
         var verb = isWish ? Wishes[random.Below(Wishes.Length)] : Faults[random.Below(Faults.Length)];
         var number = isWish || verb == "delay" ? random.Between(20, 150) : Lasting;
@@ -50,17 +53,21 @@ internal static class LastingStories
             [.. Enumerable.Range(1, story.Nodes).OrderBy(_ => random.Below(1000)).Select(n => new NodeId($"n{n}"))];
     }
 
-    /// <summary>Some hosts are cut off, or lose their power. One stays on: nothing records when the last one failed.
-    /// </summary>
-    private static FaultStep[] Outage(SplitMix64 random, NodeId[] nodes, bool isOfDaemons)
+    /// <summary>Some hosts are cut off, lose their power, or stop resources. One keeps its power: nothing records when
+    /// the last one failed.</summary>
+    private static FaultStep[] Outage(SplitMix64 random, NodeId[] nodes, ulong turn)
     {
         var (verb, time) = (random.Chance(0.5) ? "cut" : "power-off", random.Between(3000, 12_000));
-        if (isOfDaemons)
+        if (turn == DaemonTurn)
             verb = "kill-daemon";
+        var count = 1 + random.Below(nodes.Length - 1);
+        // If most daemons are shut down, a resource that cannot move may stop and start without any event.
+        if (turn == StopTurn)
+            verb = count * 2 < nodes.Length && random.Chance(0.7) ? "shutdown" : "standby";
         return
         [
             new(Calm, "wait", nodes[0], [], 1),
-            .. nodes.Take(1 + random.Below(nodes.Length - 1)).Select(n => new FaultStep(default, verb, n, nodes, time)),
+            .. nodes.Take(count).Select(n => new FaultStep(default, verb, n, nodes, time)),
             new(TimeSpan.Zero, "check-outages", nodes[0], [], time + (int)Noticed.TotalMilliseconds),
         ];
     }

@@ -1,90 +1,132 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
-using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Simulation.Cluster.Statements;
 
-/// <summary>Measures for how long no host serves each address after a fault, and compares that with the outages of
-/// the audit history. Their sum may be off by D plus the interval of the monitor.</summary>
-internal sealed class OutageTrial(StatementRules rules) : IAuditRows
+/// <summary>Measures for how long the clients of each address, service, application, database and group get no answer
+/// after a fault, and compares that with the outages that <c>drcm audit</c> reports. Their sum may be off by D plus
+/// the interval at which addresses are monitored.</summary>
+internal sealed class OutageTrial(World world, StatusChecks checks)
 {
-    private readonly List<(SlotId Slot, DateTimeOffset Began, DateTimeOffset? Ended)> _outages = [];
+    /// <summary>Clients write at random. A database that acknowledges nothing for longer does not answer.</summary>
+    private static readonly TimeSpan WriteGapMax = TimeSpan.FromMilliseconds(500);
+
+    private readonly ClusterState _first = world.Truth;
+
+    private enum Answer
+    {
+        Given,
+
+        /// <summary>The history may count this time or not: commits wait for a replica, or a program runs on a host
+        /// that the cluster cannot see, or has ended unnoticed.</summary>
+        Doubtful,
+        Missing,
+    }
 
     /// <summary>The step follows the fault at once, and lasts until the cluster has recovered.</summary>
     public static void Run(World world, WorldHost host, FaultStep step)
     {
-        if (world.Statements is not { } checks)
-            return;
-        var (log, first, state) = (world.Log, world.Log.Count, world.Truth);
-        SlotId[] slots =
-        [
-            .. state
-                .Slots.Values.Where(s => s is { Phase: SlotPhase.Started, Id.Resource.Kind: ResourceKind.Ip })
-                .Select(s => s.Id),
-        ];
-        var down = slots.ToDictionary(slot => slot, _ => TimeSpan.Zero);
+        if (world.Statements is { } checks)
+            new OutageTrial(world, checks).Run(step.Duration);
+    }
+
+    private void Run(TimeSpan duration)
+    {
+        var (log, place) = (world.Log, world.Log.Count);
+        var clients = Clients();
         world.HasWallClocks = true;
-        for (var time = TimeSpan.Zero; time < step.Duration; time += World.Step)
+        for (var time = TimeSpan.Zero; time < duration; time += World.Step)
         {
             // Daemons date the end of a lease by their wall clock, which they have in no other run.
             foreach (var each in world.Hosts.Values)
                 each.Core?.SetClock(each.Clock, DateTimeOffset.UnixEpoch + world.Now);
             world.RunFor(World.Step);
-            foreach (var slot in slots.Where(s => !checks.Facts.IsServed(s.Resource)))
-                down[slot] += World.Step;
+            var answers = _first.Slots.Keys.ToDictionary(slot => slot, AnswerOf);
+            foreach (var client in clients)
+                client.Note(answers);
         }
         // The history of a new generation begins with a gap.
         if (world.Log != log || log.Leader is not { } leader)
             return;
-        var (rows, trail) = (new OutageTrial(checks.Rules), new AuditTrail(state, OpenRows.Of(state)));
-        for (var place = first; place < log.Count; place++)
-            trail.Apply(log[place].Index, new Term(1), log[place].Batch, rows);
-        var status = checks.StatusOf(world.Hosts[leader]);
+        var tables = new AuditTables(_first.Definition);
+        var trail = AuditTrail.Resume(_first, new OpenRows(), tables);
+        for (; place < log.Count; place++)
+            trail.Apply(log[place].Index, new Term(1), log[place].Batch, tables);
+        var (outages, status) = (new Outages(tables, AuditSpan.All), checks.StatusOf(world.Hosts[leader]));
         var tolerance = world.InForce.Timing.DeadAfter + world.InForce.Nodes[0].CheckIntervals[ResourceKind.Ip];
-        foreach (var slot in slots)
+        foreach (var client in clients)
         {
-            var outages = rows._outages.FindAll(outage => outage.Slot == slot);
-            var said = TimeSpan.FromTicks(outages.Sum(o => ((o.Ended ?? status.At) - o.Began).Ticks));
-            var isTrue = (said - down[slot]).Duration() <= tolerance;
+            var reported = checks.Rules.Outages(outages, client.Subject);
+            var said = TimeSpan.FromTicks(reported.Sum(o => o.Length(status.At).Ticks));
             checks.Expect(
-                isTrue,
+                said >= client.Least - tolerance && said <= client.Most + tolerance,
                 "outage",
                 status,
-                $"{slot} was down for {Words.Seconds(down[slot])}, not {Words.Seconds(said)}"
+                $"{client.Subject} was down for {Words.Seconds(client.Least)} to {Words.Seconds(client.Most)}, "
+                    + $"not {Words.Seconds(said)}"
             );
         }
     }
 
-    public void OutageBegan(SlotId slot, AuditMoment at, TimeSpan silence, AuditCause cause, string why) =>
-        _outages.Add((slot, rules.CountsTimeBeforeEvents ? at.At - silence : at.At, null));
-
-    public void OutageEnded(SlotId slot, LogIndex began, AuditMoment at, NodeId? owner)
+    /// <summary>One for each slot that answers and each group, if all that it needs has started.</summary>
+    private Client[] Clients()
     {
-        var open = _outages.FindLastIndex(outage => outage.Slot == slot);
-        if (open >= 0)
-            _outages[open] = _outages[open] with { Ended = at.At };
+        var own = _first
+            .Slots.Keys.Where(slot => slot.Resource.Kind == ResourceKind.Ip || ClientNeeds.Answers(slot.Resource.Kind))
+            .Select(slot => new ClientNeed($"{slot}", slot, IsCopy: false));
+        return
+        [
+            .. own.Concat(ClientNeeds.Of(_first.Definition))
+                .GroupBy(need => need.Subject, StringComparer.Ordinal)
+                .Where(needs => ClientNeeds.IsGroup(needs.Key) || needs.Intersect(own).Any())
+                .Where(needs => needs.All(need => _first.Slots[need.Slot].Phase == SlotPhase.Started))
+                .Select(needs => new Client(needs.Key, [.. needs])),
+        ];
     }
 
-    // The other tables do not matter here.
-    public void Happened(in AuditedEvent happened) { }
+    private Answer AnswerOf(SlotId slot)
+    {
+        var (id, owner) = (slot.Resource, world.Truth.Slots[slot].Owner);
+        if (id.Kind.IsDatabase())
+        {
+            return world.Database!.UnansweredAt == world.Now ? Answer.Missing
+                : world.Now - world.Database.Rows.NewestAt > WriteGapMax ? Answer.Doubtful
+                : Answer.Given;
+        }
+        if (
+            world.Truth.Slots[slot] is { Phase: SlotPhase.Started, IsInRepair: false }
+            && world.Hosts[owner!.Value].Machine.HasVanished(id)
+        )
+            return Answer.Doubtful;
+        // What runs on other nodes may belong to other slots of the resource.
+        var isAlone = !Topology.Of(_first.Definition!).SlotsOf(id).Skip(1).Any();
+        WorldHost[] serving =
+        [
+            .. world.Hosts.Values.Where(h =>
+                (isAlone || h.Id == owner || h.Id == slot.Home) && checks.Facts.Serves(h.Id, id)
+            ),
+        ];
+        return serving.Length == 0 ? Answer.Missing
+            : id.Kind == ResourceKind.Ip || serving.Any(h => h.Id == owner && world.Log.IsConnected(h)) ? Answer.Given
+            : Answer.Doubtful;
+    }
 
-    public void OwnershipBegan(
-        SlotId slot,
-        LogIndex token,
-        NodeId owner,
-        DateTimeOffset at,
-        OwnershipKind kind,
-        AuditCause cause,
-        string why
-    ) { }
+    private sealed record Client(string Subject, ClientNeed[] Needs)
+    {
+        public TimeSpan Least { get; private set; }
 
-    public void OwnershipStarted(SlotId slot, LogIndex token, AuditMoment at) { }
+        public TimeSpan Most { get; private set; }
 
-    public void OwnershipEnded(SlotId slot, LogIndex token, AuditMoment at, AuditCause cause) { }
-
-    public void NodeChanged(NodeId node, AuditMoment at, NodeStatus status, StandbyKind standby, string why) { }
-
-    public void NodeIntervalEnded(NodeId node, LogIndex began, AuditMoment at) { }
+        /// <summary>Of a resource that runs on several nodes, a client needs only one slot.</summary>
+        public void Note(Dictionary<SlotId, Answer> answers)
+        {
+            if (Needs.Any(need => !need.IsCopy && answers[need.Slot] == Answer.Missing))
+                Least += World.Step;
+            if (Needs.Any(need => answers[need.Slot] != Answer.Given))
+                Most += World.Step;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Simulation.Cluster.Statements;
@@ -78,7 +79,16 @@ internal static class StatementBreaks
                     Loss = (forecast, nodes) => nodes.Select(n => forecast.After(new WhatIf.NodeLost(n))).ToList()[^1],
                 }
             ),
-            ["outage-from-its-event"] = ("outage", "network-outage", new() { CountsTimeBeforeEvents = false }),
+            ["outage-from-its-event"] = (
+                "outage",
+                "network-outage",
+                new() { Outages = (all, subject) => all.Of(subject).Select(o => o with { Silence = default }) }
+            ),
+            ["outage-without-repairs"] = (
+                "outage",
+                "slow-repair",
+                new() { Outages = (all, subject) => all.Of(subject).Where(o => o.Cause != Outages.RepairCause) }
+            ),
             ["blames-the-disk"] = ("cause", "broken-link-and-loss", Nodes(node => node with { Trouble = node.Doubt })),
             ["standby-without-a-remedy"] = (
                 "not healthy",

@@ -3,6 +3,7 @@ using Drcm.StateMachine.Nodes;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 using Drcm.StateMachine.Views.Forecasts;
+using Drcm.StateMachine.Views.History;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Building;
 
@@ -36,6 +37,6 @@ internal sealed record StatementRules
     public Func<Incident, ClusterState, AlertHelp> Help { get; init; } =
         (incident, state) => AlertHelp.Of(incident.Kind, incident.Subject, state);
 
-    /// <summary>Off: an outage begins with its event, however long that has waited for a quorum.</summary>
-    public bool CountsTimeBeforeEvents { get; init; } = true;
+    /// <summary>The outages that are reported for a slot or group.</summary>
+    public Func<Outages, string, IEnumerable<OutageRow>> Outages { get; init; } = (all, subject) => all.Of(subject);
 }
