@@ -12,12 +12,17 @@ public static class Lineage
     /// <param name="history">The promotions so far, the newest last.</param>
     public static bool Contains(ImmutableArray<Promotion> history, WalEnd end)
     {
+        // This comes first: after an accepted loss, the primary's timeline may have a number that was left before.
+        if (history.IsEmpty || end.Timeline > history[^1].From.Timeline)
+            return true;
         // A promotion that was not carried out is followed by another one from the same timeline: the last one counts.
-        var left = history.LastOrDefault(p => p.From.Timeline == end.Timeline);
-        if (left is not null)
-            return end.Position <= left.From.Position;
-        return history.IsEmpty || end.Timeline > history[^1].From.Timeline;
+        return end.Position <= history.LastOrDefault(p => p.From.Timeline == end.Timeline)?.From.Position;
     }
+
+    /// <summary>The timelines from which a promotion can have begun the one with these forks; 0: none is known. After
+    /// an interrupted promotion, PostgreSQL also lists that timeline, which has no WAL.</summary>
+    public static int[] Parents(ImmutableArray<WalEnd> forks) =>
+        forks.IsEmpty ? [0] : [.. forks.Where(f => f.Position >= forks[^1].Position).Select(f => f.Timeline)];
 
     /// <summary>Whether the log knows the timeline of a copy, or has a promotion that can have begun it. Any other
     /// timeline, such as one from a promotion by hand, does not count (rule 9).</summary>

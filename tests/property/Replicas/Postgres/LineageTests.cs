@@ -13,6 +13,16 @@ public sealed class LineageTests
         new(new LogIndex(20), new NodeId("b"), "b", new WalEnd(5, 900)),
     ];
 
+    /// <summary>An operator has given up b's rows for a copy that was still on timeline 4.</summary>
+    [Fact]
+    public void Contains_TimelineWhoseNumberAGivenUpHistoryHasLeft_IsThatOfThePrimary()
+    {
+        var history = History.Add(new(new LogIndex(30), new NodeId("c"), "c", new WalEnd(4, 500)));
+
+        Assert.True(Lineage.Contains(history, new WalEnd(5, 1000)));
+        Assert.False(Lineage.Contains(history, new WalEnd(4, 501)));
+    }
+
     [Theory]
     [InlineData(4, 3, true)]
     [InlineData(6, 5, true)]
