@@ -85,6 +85,7 @@ internal static class DatabaseFields
             Age = f.HasMore(r?.Age > TimeSpan.Zero) ? f.Span(r?.Age) : default,
             HasReplacedProgram = f.HasMore(r?.HasReplacedProgram == true) && f.Flag(r?.HasReplacedProgram),
             LastWords = f.HasMore(r?.LastWords.Length > 0) ? f.Text(r?.LastWords) : "",
+            IsStale = f.HasMore(r?.IsStale == true) && f.Flag(r?.IsStale),
         };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>

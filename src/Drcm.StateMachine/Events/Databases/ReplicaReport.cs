@@ -15,6 +15,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Most reports of one node.</summary>
     public const int CountMax = 16;
 
+    /// <summary>So much WAL delays a promotion noticeably, if it has to be replayed first. A busy replica always has a
+    /// little.</summary>
+    public const long BacklogBytes = 16 << 20;
+
     /// <summary>Longest <see cref="LastWords"/>, because the reports of all databases have to fit into a datagram.
     /// </summary>
     public const int LastWordsCharsMax = 120;
@@ -73,6 +77,10 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
 
     /// <summary>A primary: it has proved that commits wait for the order's synchronous replicas (rule 3).</summary>
     public bool IsInForce { get; init; }
+
+    /// <summary>A primary: its server has not answered the last poll, and may be ending. It keeps its synchronous
+    /// replicas meanwhile, because they would have to replace it.</summary>
+    public bool IsStale { get; init; }
 
     /// <summary>A primary: end of its WAL, read after the list was in force; 0 before that.</summary>
     public long InForceSince { get; init; }
@@ -186,7 +194,7 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
         && (IsLate, IsHandingOver) == (other.IsLate, other.IsHandingOver)
         && (RecoveryLeft, WasUnmanaged, Age) == (other.RecoveryLeft, other.WasUnmanaged, other.Age)
-        && (HasReplacedProgram, LastWords) == (other.HasReplacedProgram, other.LastWords)
+        && (HasReplacedProgram, LastWords, IsStale) == (other.HasReplacedProgram, other.LastWords, other.IsStale)
         && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
         && Backups == other.Backups
         && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())

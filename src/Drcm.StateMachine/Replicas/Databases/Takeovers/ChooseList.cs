@@ -13,7 +13,8 @@ internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
-        if (view.Serving(database) is not { } primary)
+        // A primary that dies slowly loses its replicas first. Without them in the list, none could replace it.
+        if (view.Serving(database) is not { IsStale: false } primary)
             return null;
         string[] all =
         [

@@ -5,8 +5,8 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>Ends a takeover by choosing the replica to promote, among those that have detached and are proven to have
 /// every acknowledged commit (rules 4 to 6 of docs/internals/postgres.md). The target of a switchover wins, then the
-/// most WAL, then a node that replicas can reach, then the one whose last failure is oldest, then the order of the
-/// nodes.</summary>
+/// most WAL, then a node that replicas can reach, then the least backlog, then the one whose last failure is oldest,
+/// then the order of the nodes.</summary>
 /// <remarks>A detached (silent) server receives no WAL, and answers with the end of its WAL. The proof: a replica has
 /// as much WAL as the last primary, or as n-k+1 of the n successors, of which k have confirmed each commit. A primary
 /// is set back if it has lost flushed WAL. <c>Lineage.Contains</c> tests that a replica has not diverged. The closed
@@ -97,6 +97,7 @@ internal static class ChoosePrimary
             .OrderByDescending(a => a.Report.Copy == database.Move?.Copy)
             .ThenByDescending(a => a.Report.End)
             .ThenBy(a => a.Report.RefusesReplicas)
+            .ThenBy(a => a.Report.Unreplayed / ReplicaReport.BacklogBytes)
             .ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
             .FirstOrDefault(a => Succession.MayBePromoted(database, answers, a));
 

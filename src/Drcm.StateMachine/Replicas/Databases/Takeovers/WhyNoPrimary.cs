@@ -29,6 +29,8 @@ internal static class WhyNoPrimary
         var (name, lastPrimary) = (database.FullName, database.Last.Node);
         if (why is null)
         {
+            if (view.Of(lastPrimary) is { Role: ReplicaRole.Promoting, Unreplayed: >= ReplicaReport.BacklogBytes })
+                return $"{lastPrimary} has a backlog of WAL to replay before it can be the primary of {name}";
             return view.Serving(database) is { IsHung: true } hung
                 ? $"{BeginTakeover.Hangs(database, hung)}, and no replica can take over"
                 : null;
