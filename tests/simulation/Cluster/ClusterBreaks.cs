@@ -291,6 +291,10 @@ internal static class ClusterBreaks
                 "solo-both"
             ),
             ["any-timeline-counts"] = new(OldDatabaseRules.AnyTimelineCounts) { Story = "promoted-by-hand" },
+            ["report-waits-for-disk"] = OfDatabase(OldDatabaseRules.ReportWaitsForDisk, 13),
+            ["dying-primary-loses-replicas"] = OfDatabase(OldDatabaseRules.DyingPrimaryLosesReplicas, 37),
+            ["backlog-is-promoted"] = OfDatabase(OldDatabaseRules.BacklogIsPromoted, 45),
+            ["former-data-are-deleted"] = OfDatabase(OldDatabaseRules.FormerDataAreDeleted, 823),
             ["alone-without-doubt"] = new(OldDatabaseRules.AloneWithoutDoubt) { Story = "database-both-alone" },
             ["recovery-keeps-successors"] = new(OldDatabaseRules.RecoveryKeepsSuccessors)
             {
@@ -300,7 +304,7 @@ internal static class ClusterBreaks
             {
                 Story = "recovered-on-a-former-primary",
             },
-            ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 29)
+            ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 79)
             {
                 Story = "the-lost-primary-returns",
             },
@@ -399,6 +403,9 @@ internal static class ClusterBreaks
         });
         return missed == 0 ? 0 : 1;
     }
+
+    private static ClusterBreak OfDatabase(WorldRules rules, ulong seed) =>
+        new(rules, seed) { Random = new() { HasDatabase = true } };
 
     private static ClusterBreak Of(ReconcilerRules rules, ulong seed) =>
         new(WorldRules.All with { Reconciler = rules }, seed);

@@ -1,6 +1,7 @@
 using Drcm.Simulation.Broken;
 using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Statements;
+using Drcm.Simulation.Databases;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.State;
@@ -38,9 +39,8 @@ internal sealed record WorldRules
     /// broken variants change the latter.</summary>
     public Func<ClusterState, ClusterState, ClusterState> FirstState { get; init; } = (_, first) => first;
 
-    /// <summary>Rule 9 of a replicated database. Off: a timeline also counts if somebody has begun it by
-    /// hand.</summary>
-    public bool ChecksOrigin { get; init; } = true;
+    /// <summary>The rules that each node keeps for its replica of a database.</summary>
+    public DatabaseRules Replica { get; init; } = DatabaseRules.All;
 
     /// <summary>A host that a recovery has left behind stops its database. Off: only what needs a lease.</summary>
     public bool StopsDiscardedCopies { get; init; } = true;

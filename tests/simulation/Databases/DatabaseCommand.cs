@@ -10,7 +10,7 @@ internal static class DatabaseCommand
                Drcm.Simulation databases --break NAME|all|list
 
         Runs a replicated PostgreSQL on two to four nodes, and on two nodes without a witness, for each seed: the real
-        decisions and a model of PostgreSQL's replication, under crashes, frozen and cut-off nodes, late reports and
+        decisions and replica agent on a model of PostgreSQL, under crashes, frozen and cut-off nodes, late reports and
         restored backups. It checks that every later primary has every acknowledged row.
         --break NAME leaves a part of a rule out (--break list prints the names), and must be caught; --break all does
         this for each.

@@ -121,4 +121,19 @@ internal sealed record DatabaseRules
 
     /// <summary>Rule 11: … and one with more that answers too late keeps its data.</summary>
     public bool Late { get; init; } = true;
+
+    /// <summary>Rule 9: a copy counts only if the log explains its history.</summary>
+    public bool Origin { get; init; } = true;
+
+    /// <summary>Former data that may have the only copy of a row are kept.</summary>
+    public bool Keeps { get; init; } = true;
+
+    /// <summary>No report of health waits for a disk, and one that does says for how long.</summary>
+    public bool Ages { get; init; } = true;
+
+    /// <summary>Rule 2: a list changes only on a fresh answer of the primary.</summary>
+    public bool Stale { get; init; } = true;
+
+    /// <summary>Of replicas with the same WAL, one without a backlog is promoted.</summary>
+    public bool Backlog { get; init; } = true;
 }

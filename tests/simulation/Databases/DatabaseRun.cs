@@ -24,8 +24,13 @@ internal sealed class DatabaseRun
     /// <summary>Rounds in which every node does everything once.</summary>
     private const int CalmRounds = 60;
 
+    /// <summary>An order takes a daemon several steps.</summary>
+    private const int TurnsPerRound = 6;
+
     /// <summary>Rounds that the target of the last planned move misses. The former primary answers before it.</summary>
     private const int SlowRounds = 5;
+
+    private static readonly TimeSpan FlakyTime = TimeSpan.FromSeconds(5);
 
     private readonly SplitMix64 _random;
     private readonly (Action Run, double Weight)[] _steps;
@@ -56,7 +61,11 @@ internal sealed class DatabaseRun
                 (copy.Receive, 3),
                 (copy.Server.Flush, 1),
                 (copy.Server.Replay, 1),
-                (copy.Crash, 0.05),
+                (copy.EndPromotion, 2),
+                (copy.Stop, 0.04),
+                (copy.Reboot, 0.01),
+                (copy.RestartDaemon, 0.01),
+                (() => copy.FlakyUntil = copy.Now + FlakyTime, 0.01),
                 (() => copy.Server.IsFull = _random.Chance(0.1), 0.1),
                 (() => World.Leader.Send(node), 2),
                 (() => World.Leader.Hear(node), 2),
@@ -69,7 +78,7 @@ internal sealed class DatabaseRun
             if (seed >= FirstWithSites && seed % 3 == 1)
                 steps.Add((() => World.Leader.Restore(node), 0.005));
             if (hasBackups)
-                steps.Add((copy.Restore, 0.02));
+                steps.Add((copy.RestoreByHand, 0.02));
             if (World.HasMishaps)
                 steps.AddRange([(copy.Look, 0.1), (() => World.Leader.AcceptBlindly(node), 0.05)]);
             if (World.HasMishaps && seed % 4 != 0)
@@ -124,7 +133,7 @@ internal sealed class DatabaseRun
         var (rows, missed) = (0, 0);
         NodeId? target = null;
         foreach (var copy in World.Copies)
-            copy.Server.IsFull = false;
+            (copy.Server.IsFull, copy.FlakyUntil) = (false, default);
         World.Leader.MakeRemote(null);
         _upgrade.Start();
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
@@ -136,7 +145,9 @@ internal sealed class DatabaseRun
                 if (copy.Node == target && World.Log.Database.AwaitsPrimary && missed++ < SlowRounds)
                     continue;
                 copy.Apply();
-                copy.Obey();
+                for (var turn = 0; turn < TurnsPerRound; turn++)
+                    copy.Obey();
+                copy.EndPromotion();
                 copy.Server.Write();
                 for (var n = 0; n < 200; n++)
                     copy.Receive();

@@ -12,6 +12,7 @@ internal sealed class DatabaseWorld
     private const int StoryLines = 60;
 
     private readonly Queue<string> _story = [];
+    private readonly KeptRows _kept = new();
 
     /// <summary>Promotions before the newest one that has lost rows on purpose. Its history may repeat their
     /// timelines.</summary>
@@ -56,6 +57,9 @@ internal sealed class DatabaseWorld
 
     /// <summary>See <see cref="DatabaseRun.FirstWithMishaps"/>.</summary>
     public bool HasMishaps { get; }
+
+    /// <summary>Somebody has restored an old backup on a node, so rows may be on none.</summary>
+    public bool HasOldBackups { get; set; }
 
     public SetBackJudge SetBacks { get; }
 
@@ -114,7 +118,17 @@ internal sealed class DatabaseWorld
                 Acknowledged = rows;
             else
                 Fail($"{primary.Node} acknowledges {rows}, but {Acknowledged} was acknowledged");
+            _kept.Acknowledge(rows);
         }
+    }
+
+    /// <summary>The node has deleted or overwritten data with this WAL.</summary>
+    public void CheckDeletion(SimulatedCopy copy, string wal)
+    {
+        if (SetBacks.HasHappened)
+            SetBacks.CheckDeletion(copy, wal);
+        else if (!HasOldBackups && _kept.WhyNeeded(wal, Copies) is { } why)
+            Fail($"{copy.Node} {why}");
     }
 
     /// <summary>No rule can save the acknowledged rows that this WAL lacks.</summary>

@@ -55,13 +55,21 @@ internal sealed class SetBackJudge(DatabaseWorld world)
         bool IsSuccessor(ReportedReplica copy) => database.Successors.Copies.Contains(copy.Report.Copy);
     }
 
-    /// <param name="former">The WAL that the copy had before it was rewound or replaced.</param>
-    /// <param name="isKept">The node has kept it, and raised an alert.</param>
-    public void CheckReturn(SimulatedCopy copy, string former, bool isKept)
+    /// <summary>A copy leaves the history only after a set-back, a restore or an accepted loss.</summary>
+    public void CheckSetAside(SimulatedCopy copy)
     {
-        if (isKept && !HasHappened && world.Rules == DatabaseRules.All)
+        if (
+            !HasHappened
+            && world is { HasOldBackups: false, Log.Database.Loss: null }
+            && world.Rules == DatabaseRules.All
+        )
             world.Fail($"no data were set back, but {copy.Node} says so");
-        if (!isKept && _continued.Any(wal => HasLostRows(former, wal)))
+    }
+
+    /// <param name="former">The WAL that the copy had before it was rewound or replaced.</param>
+    public void CheckDeletion(SimulatedCopy copy, string former)
+    {
+        if (_continued.Any(wal => HasLostRows(former, wal) && !HasLostRows(copy.Wal, wal)))
             world.Fail($"{copy.Node} drops {former} without an alert, although the primary has lost these rows");
     }
 

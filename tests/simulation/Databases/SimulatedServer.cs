@@ -11,7 +11,10 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     private SyncList _old = SyncList.Nobody;
     private SyncList _new = SyncList.Nobody;
 
-    public ReplicaRole Role { get; private set; } = ReplicaRole.Standby;
+    public ReplicaRole Role { get; private set; }
+
+    /// <summary>A switchover keeps the clients out.</summary>
+    public bool IsHalted { get; set; }
 
     /// <summary>The disk is full, so no row is written or received.</summary>
     public bool IsFull { get; set; }
@@ -60,7 +63,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
 
     public void Write()
     {
-        if (Role == ReplicaRole.Primary && !IsFull)
+        if (Role == ReplicaRole.Primary && !IsFull && !IsHalted)
             Wal += Wal[^1];
     }
 
@@ -92,7 +95,7 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <summary>WAL that is not flushed is lost.</summary>
     public void Stop()
     {
-        (Role, Tail, _old, InForceSince) = (ReplicaRole.Down, "", SyncList.Nobody, 0);
+        (Role, Tail, _old, InForceSince, IsHalted) = (ReplicaRole.Down, "", SyncList.Nobody, 0, false);
         _confirmed.Clear();
     }
 

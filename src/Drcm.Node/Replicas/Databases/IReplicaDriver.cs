@@ -1,5 +1,6 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Databases;
 

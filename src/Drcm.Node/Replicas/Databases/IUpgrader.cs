@@ -1,3 +1,5 @@
+using Drcm.StateMachine.Replicas.Databases.Agent;
+
 namespace Drcm.Node.Replicas.Databases;
 
 /// <summary>This node's part in a major upgrade. The new version gets its own data directory, which is used once the

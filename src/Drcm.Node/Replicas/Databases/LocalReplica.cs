@@ -5,6 +5,7 @@ using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Leases.Guarding;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Replicas.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Databases;
 

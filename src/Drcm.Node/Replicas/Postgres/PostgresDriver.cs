@@ -11,6 +11,7 @@ using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres;
 
@@ -38,6 +39,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private readonly LocalSession _workSession;
     private readonly WorkState _orderWork;
     private readonly OrderRunner _runner;
+    private readonly ReplicaReporter _reporter;
     private readonly ServerUpkeep _upkeep;
     private readonly ServerWatch _serverWatch;
     private readonly HangWatch _hangWatch;
@@ -63,9 +65,6 @@ internal sealed class PostgresDriver : IReplicaDriver
     private TlsRequirement? _tlsOfLastOrder;
     private long? _firstStartFailingSince;
 
-    /// <summary>Time of the first poll that found no WAL stream, since the last stream or the order; 0: none.</summary>
-    private long _notStreamingSince;
-
     /// <summary>A replica: the last known report of a primary. It stays while the primary's daemon restarts.</summary>
     private ReplicaReport? _primaryReport;
 
@@ -84,7 +83,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         _walEnds = new WalEndWriter(context.StateFile, context.Time);
         _upkeep = new ServerUpkeep(context, _maintenance);
         _upgrader = new Upgrader(context, _dataLock, () => StoppedAfter);
-        _orderWork = new WorkState(context.Time, () => Progressed?.Invoke());
+        _orderWork = new WorkState(() => Progressed?.Invoke());
+        _reporter = new ReplicaReporter(context.Database, _orderWork);
         _runner = new OrderRunner(context, _workSession, _maintenance, _upkeep, _orderWork);
     }
 
@@ -115,7 +115,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     public bool IsRestarting =>
         _maintenance.MayStart
         && _order is not (null or StayStopped or StopManaging)
-        && _orderWork is { LastError: null, ReportedProgress.IsRejoining: false };
+        && _orderWork is { LastError: null, Progress.IsRejoining: false };
 
     public IReadOnlyList<ReplicaProblem> Problems =>
         [
@@ -124,7 +124,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, _whyDiskFull),
             .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, _hangWatch.Problem),
             .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder, _walEnds.Problem),
-            .. _orderWork.Problems,
+            .. _orderWork.ProblemsAt(Now),
             .. ReplicaProblem.IfAny(ProblemEffects.NeedsRepair, _crashes.Problem),
             .. ReplicaProblem.IfAny(
                 ProblemEffects.BackupsAtRisk,
@@ -165,17 +165,16 @@ internal sealed class PostgresDriver : IReplicaDriver
         // A changed TLS requirement repeats the order. A replica would otherwise keep connecting with the old one.
         var tls = _context.Tls();
         var isSameOrder =
-            _order?.Entry == order.Entry
-            && _order.GetType() == order.GetType()
+            ReplicaAgent.IsSame(_order, order)
             && !Interlocked.Exchange(ref _mustRepeatOrder, false)
             && (tls == _tlsOfLastOrder || order is not Follow);
         _tlsOfLastOrder = tls;
-        var wasUndone = isSameOrder && ReferenceEquals(_completedOrder, _order) && IsUndone(order);
+        var wasUndone = isSameOrder && ReferenceEquals(_completedOrder, _order) && _runner.IsUndone(order);
         if (isSameOrder && !wasUndone)
             return;
         // The same order gets here only if it was undone. A replica that is gone without drcm's doing has crashed.
         if (!isSameOrder)
-            _notStreamingSince = 0;
+            _reporter.BeginOrder();
         else if (order is Follow && _maintenance is { IsOn: false, MayStart: false } && Server is null)
             _crashes.Count();
         _order = order;
@@ -202,14 +201,15 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>Requests a base backup for <c>drcm postgres reinit</c>. The result is why it failed, or null.</summary>
     public Task<string?> ReplaceAsync()
     {
-        var replaced = _orderWork.RequestReinitAsync();
+        var replaced = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _orderWork.RequestReinit(replaced.SetResult);
         Volatile.Write(ref _mustRepeatOrder, true);
-        return replaced;
+        return replaced.Task;
     }
 
     public void CancelReplace()
     {
-        _orderWork.TakeReinitRequest()?.SetResult(WorkState.ReinitInterrupted);
+        _orderWork.TakeReinitRequest()?.Invoke(WorkState.ReinitInterrupted);
         Volatile.Write(ref _mustRepeatOrder, true);
     }
 
@@ -225,45 +225,35 @@ internal sealed class PostgresDriver : IReplicaDriver
         // A bug ends the daemon. Otherwise nothing would manage the replica any more.
         if (_orderLoop.IsFaulted)
             await _orderLoop;
-        // The stored state is read first, because a promotion is in the progress before it is stored. Read the other
-        // way round, a promotion could look like a stopped primary.
         var storedBeforePoll = _context.StateFile.Stored;
         // The copy's name is read after the progress, so that the progress of replaced data is not reported under the
         // new name, nor the reverse.
-        var progress = _orderWork.ReportedProgress;
+        var progress = _orderWork.Progress;
         var copyName = _context.StateFile.Stored.Name;
         var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;
         var answer = await _serverWatch.AskServerAsync(server, progress, cancellationToken);
-        await _orderWork.SwitchoverStop;
-        var facts = answer?.Facts ?? (server is { IsReady: false } ? progress.FactsWithoutSession : null);
+        await _runner.SwitchoverStop;
+        if (answer is null && server is { IsReady: false } && progress.FactsWithoutSession is { } withoutSession)
+            answer = new ServerAnswer(withoutSession, []);
+        var facts = answer?.Facts;
         if (facts is { IsPrimary: false })
             await UpdatePrimaryReportAsync(cancellationToken);
         var stored = StoreWalEnd(copyName, facts, isAnswer: progress.FinalWalEnd is not null);
-        _orderWork.NoteStream(_order, facts);
-        if (facts is { IsStreaming: true })
-            _notStreamingSince = 0;
-        // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
-        else if (_notStreamingSince == 0 && !_serverWatch.IsQueryPending)
-            _notStreamingSince = _context.Time.GetTimestamp();
+        var end = progress.FinalWalEnd ?? ShownWalEnd(facts, stored);
+        var poll = new ReplicaPoll(Now, progress, storedBeforePoll, stored, answer, end);
+        var report = _reporter.Report(_order, poll, _context.LostAfter, _context.HungAfter(), IsQueryPending);
         var isPrimary = facts is { IsPrimary: true };
         var lacksTablespace = _tablespaceWatch.CheckForMissing(progress.InForceSince is not null || isPrimary);
         // A disk that hangs or is missing is not asked for its free space.
         _whyDiskFull = _serverWatch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_context.Files);
-        var report = new ReplicaReport(
-            _context.Database,
-            stored.Name,
-            progress.RoleWith(facts),
-            ReportedWalEnd(progress, facts, stored)
-        )
+        report = WithHealth(report, isPrimary, lacksTablespace) with
         {
-            Used = stored.Name == storedBeforePoll.Name ? storedBeforePoll.UsedPromotion : stored.UsedPromotion,
-            IsStray = stored.IsStray,
-            WasUnmanaged = stored.WasUnmanaged,
-            Flushed = answer?.Flushed ?? [],
             HasReplacedProgram = server?.HasReplacedProgram() == true,
+            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
+            RecoveryLeft = _serverWatch.RecoveryLeft,
+            DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
         };
-        report = WithProgress(WithHealth(report, isPrimary, lacksTablespace), progress, facts);
-        return await _lastWords.AddToAsync(isPrimary ? WithPrimaryFacts(report, progress) : report, _order);
+        return await _lastWords.AddToAsync(isPrimary ? WithPrimaryFacts(report) : report, _order);
     }
 
     public async Task StopServerAsync(CancellationToken cancellationToken)
@@ -290,12 +280,14 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// the log does not withdraw a database that serves.</summary>
     private bool HasGivenUp => _hasFirstStartFailed && _context.MayGiveUp();
 
+    private TimeSpan Now => _context.Time.GetElapsedTime(0);
+
     private string? WhyHung =>
         _serverWatch.IsHung
             ? $"PostgreSQL hangs: it has not answered for {_context.HungAfter().TotalSeconds:0} s (hang_timeout)"
             : null;
 
-    private string? WhyTablespaceMissing => _orderWork.ReportedProgress.IsRejoining ? null : _tablespaceWatch.Problem;
+    private string? WhyTablespaceMissing => _orderWork.Progress.IsRejoining ? null : _tablespaceWatch.Problem;
 
     private ReplicaProblem[] DifferencesFromPrimary(bool isFollowing)
     {
@@ -330,22 +322,14 @@ internal sealed class PostgresDriver : IReplicaDriver
         return TimeSpan.FromSeconds(ticks / TimeSpan.TicksPerSecond);
     }
 
-    /// <summary>The end of the WAL for the report. Data from before an accepted loss report none.</summary>
-    private WalEnd ReportedWalEnd(OrderProgress progress, ServerFacts? facts, StoredReplica stored)
-    {
-        // Without a primary, a replica shows only what it has replayed.
-        var end = progress.FinalWalEnd
-            ?? facts switch
-            {
-                { End.Timeline: > 0 } => facts.End,
-                null => stored.DurableWalEnd,
-                _ => BestEffort.Read(
-                    () => TimelineFile.Corrected(_context.Files, stored.DurableWalEnd),
-                    stored.DurableWalEnd
-                ),
-            };
-        return stored.IsInHistoryAfter(progress.Loss) || stored.IsStray ? end : default;
-    }
+    /// <summary>Without a primary, a replica shows only what it has replayed.</summary>
+    private WalEnd ShownWalEnd(ServerFacts? facts, StoredReplica stored) =>
+        facts switch
+        {
+            { End.Timeline: > 0 } => facts.End,
+            null => stored.DurableWalEnd,
+            _ => BestEffort.Read(() => TimelineFile.Corrected(Files, stored.DurableWalEnd), stored.DurableWalEnd),
+        };
 
     private ReplicaReport WithHealth(ReplicaReport report, bool isPrimary, bool lacksTablespace)
     {
@@ -359,7 +343,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             Age = DiskWait(isPrimary),
             IgnoresSettings =
                 effects.HasFlag(ProblemEffects.IgnoresReloads) || effects.HasFlag(ProblemEffects.RefusesLogins),
-            FailsToStart = _orderWork.Problems.AllEffects().HasFlag(ProblemEffects.FailsToStart),
+            FailsToStart = _orderWork.ProblemsAt(Now).AllEffects().HasFlag(ProblemEffects.FailsToStart),
             RefusesReplicas = effects.HasFlag(ProblemEffects.RefusesReplicas),
             HasAsyncCommits = isPrimary && effects.HasFlag(ProblemEffects.AsynchronousCommits),
             Settings = _upkeep.Settings,
@@ -368,25 +352,9 @@ internal sealed class PostgresDriver : IReplicaDriver
         };
     }
 
-    private ReplicaReport WithProgress(ReplicaReport report, OrderProgress progress, ServerFacts? facts) =>
+    private ReplicaReport WithPrimaryFacts(ReplicaReport report) =>
         report with
         {
-            Entry = progress.Entry,
-            // The replica has stopped receiving WAL for a takeover.
-            IsSilent = progress.FinalWalEnd is not null && facts is not { IsPrimary: true },
-            Receipt = StreamStateOf(progress, facts),
-            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
-            Replayed = facts?.Replayed ?? 0,
-            RecoveryLeft = _serverWatch.RecoveryLeft,
-            DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
-            Copied = progress.IsRejoining ? (int)(100 * _orderWork.BackupProgress) : null,
-        };
-
-    private ReplicaReport WithPrimaryFacts(ReplicaReport report, OrderProgress progress) =>
-        report with
-        {
-            IsInForce = progress.InForceSince is not null,
-            InForceSince = progress.InForceSince ?? 0,
             Stalled = _serverWatch.Stalled,
             Late = _serverWatch.Late,
             UserSlots = _upkeep.Slots.Left,
@@ -423,24 +391,6 @@ internal sealed class PostgresDriver : IReplicaDriver
         _hasSampledReplica = true;
     }
 
-    /// <summary>Whether a completed order has to be repeated: a replica has ended by itself, somebody has promoted it,
-    /// or somebody has started a stopped server. In maintenance, that matters only for an unmanaged primary.</summary>
-    private bool IsUndone(ReplicaOrder order) =>
-        order is StayStopped
-            ? _server.Running is { } started && (!_maintenance.IsOn || (started.IsPrimary && !started.IsOwn(Files)))
-            : order is Follow or DetachReplica
-                && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
-
-    private StreamState StreamStateOf(OrderProgress progress, ServerFacts? facts) =>
-        facts switch
-        {
-            { IsStreaming: true } => StreamState.Streaming,
-            _ when progress.IsRejoining => StreamState.Lost,
-            _ when _notStreamingSince is not 0 and var at
-                    && _context.Time.GetElapsedTime(at) >= _orderWork.LostAfter(_context, facts) => StreamState.Lost,
-            _ => StreamState.Waiting,
-        };
-
     /// <summary>Retries the order until it succeeds, and then runs the periodic check until the next order.</summary>
     private async Task RunOrderLoopAsync(Task previousLoop, ReplicaOrder order, CancellationToken cancellationToken)
     {
@@ -459,8 +409,7 @@ internal sealed class PostgresDriver : IReplicaDriver
                     return;
             }
             catch (Exception e)
-                when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException
-                )
+                when (e is ReplicaException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
                 _orderWork.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException)

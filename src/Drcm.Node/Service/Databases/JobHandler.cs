@@ -6,6 +6,7 @@ using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Microsoft.Extensions.Logging;

@@ -6,6 +6,7 @@ using Drcm.Node.Loop;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Service.Databases;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Databases;

@@ -6,6 +6,7 @@ using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Decisions.Databases;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Protocol;

@@ -2,6 +2,7 @@ using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Nodes;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Postgres;

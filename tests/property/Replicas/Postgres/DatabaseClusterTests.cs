@@ -25,8 +25,8 @@ public sealed class DatabaseClusterTests
 
     /// <summary>Random faults find each old rule, without the story that was written for it.</summary>
     [Theory]
-    [InlineData("any-timeline-counts", 40, false)]
-    [InlineData("alone-without-doubt", 40, true)]
+    [InlineData("any-timeline-counts", 48, false)]
+    [InlineData("alone-without-doubt", 19, true)]
     [InlineData("recovery-keeps-successors", 871, false)]
     public void Run_WithAnOldRule_LosesRows(string name, int seed, bool isPair)
     {

@@ -18,6 +18,7 @@ internal sealed partial class WorldHost
     private bool _hasFollowed;
     private bool _isDiscarded;
     private int _serverEnds;
+    private TimeSpan _toldPollAt;
 
     /// <summary>Null: the daemon drives no copy.</summary>
     public WorldReplica? Copy { get; private set; }
@@ -34,7 +35,7 @@ internal sealed partial class WorldHost
         if (isAnotherHistory)
             _hasFollowed = false;
         if (isAnotherHistory)
-            Copy?.IsAnotherHistory = true;
+            Copy?.ForgetOrder();
         // Entries before the node's own introduction are history (O9).
         if (state.Nodes.TryGetValue(Id, out var node) ? node.Incarnation != new Incarnation(Life) : !_hasFollowed)
             return;
@@ -70,6 +71,11 @@ internal sealed partial class WorldHost
             return;
         if (Copy?.Advance() == true)
             TellCopy();
+        if (Copy is { PolledAt: var at } && at - _toldPollAt >= TimeSpan.FromSeconds(1) && _world.Rules.Replica.Ages)
+        {
+            _toldPollAt = at;
+            Tell(core => core.Notice(Clock, (host, now) => host.DatabasePolled(now, DatabaseCluster.Id)));
+        }
         if (_serverEnds != data.Ends && Copy is not null)
             Tell(core => core.Notice(Clock, (host, now) => host.ProcessEnded(now, DatabaseCluster.Id)));
         _serverEnds = data.Ends;

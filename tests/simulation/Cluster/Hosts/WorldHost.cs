@@ -172,7 +172,7 @@ internal sealed partial class WorldHost : INodeEffects
         Original.End();
         _boot++;
         Machine.LosePower();
-        _world.Database?.Of(Id).Stop();
+        _world.Database?.Of(Id).LosePower();
         _world.Drbd?.Of(Id)?.LosePower();
         _guard.LosePower();
         _runTable = RunTable.Empty;

@@ -13,6 +13,8 @@ internal static class DatabaseCluster
 
     public static DatabaseState? RecordIn(ClusterState state) => state.Databases.GetValueOrDefault(Id.Nickname);
 
+    public static PostgresDefinition Row(World world) => world.InForce.Resources.OfType<PostgresDefinition>().Single();
+
     /// <summary>The group is at home on n1, and all other nodes but a witness have a copy.</summary>
     /// <param name="hasWitness">The last node is one.</param>
     public static ClusterDefinition Of(int nodes, bool hasWitness, string options = "sync=available")

@@ -22,6 +22,10 @@ internal static class DatabaseStories
         ("restore-by-hand", 5),
         ("accept-loss", 12),
         ("slow-copy", 10),
+        ("fail-steps", 10),
+        ("backlog", 3),
+        ("hang-disk", 3),
+        ("die-slowly", 4),
         ("maintain", 4),
         ("end-maintain", 8),
         ("end-maintenance", 4),
@@ -34,17 +38,19 @@ internal static class DatabaseStories
     /// <summary>These verbs change rows of other kinds, or remove the database.</summary>
     private static readonly string[] OfOtherRows = ["apply", "edit", "change-row"];
 
-    /// <summary>Without a wish in the options, a quarter of the seeds are pairs, and another quarter lose their
-    /// majority.</summary>
+    /// <summary>Without a wish in the options, a third of the seeds are pairs. Of the others, a quarter lose their
+    /// majority, and an eighth have one fault that lasts.</summary>
     public static ClusterStory Of(ulong seed, ClusterOptions options)
     {
         var isFree = options is { IsPair: false, IsRecovered: false };
-        var isPair = options.IsPair || (isFree && (options.Nodes == 2 || (options.Nodes is null && seed % 4 == 2)));
+        var isPair = options.IsPair || (isFree && (options.Nodes == 2 || (options.Nodes is null && seed % 3 == 2)));
         var isRecovered = !isPair && (options.IsRecovered || seed % 4 == 3);
         var random = new SplitMix64(seed ^ 0x510E527F);
         var size = isPair ? 2 : options.Nodes ?? Sizes[random.Below(Sizes.Length)];
         NodeId[] names = [.. Enumerable.Range(1, size).Select(n => new NodeId($"n{n}"))];
         var steps = new List<FaultStep>();
+        if (isFree && !isPair && seed % 8 == 5 && options is { HasDisk: false, IsUpgraded: false, HasSickDisks: false })
+            return new ClusterStory(seed, size, 0, OneDatabaseFault.Steps(random, names), ClusterStory.Database);
         for (var at = TimeSpan.Zero; at < (isRecovered ? BeforeLoss : options.Faulty); at += steps[^1].After)
             steps.Add(Next(random, names, isPair));
         if (isPair && random.Chance(0.5))

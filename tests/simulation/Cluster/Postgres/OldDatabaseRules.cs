@@ -1,4 +1,5 @@
 using Drcm.Simulation.Broken;
+using Drcm.Simulation.Databases;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions;
 using Drcm.StateMachine.Events;
@@ -6,11 +7,11 @@ using Drcm.StateMachine.Events;
 namespace Drcm.Simulation.Cluster.Postgres;
 
 /// <summary>Clusters that follow an earlier version of one rule of docs/internals/postgres.md. Each of these has lost
-/// rows on real hosts.</summary>
+/// rows on real hosts, or left the database down.</summary>
 internal static class OldDatabaseRules
 {
     /// <summary>Without rule 9, the timeline of a replica that somebody has promoted wins the next takeover.</summary>
-    public static WorldRules AnyTimelineCounts { get; } = WorldRules.All with { ChecksOrigin = false };
+    public static WorldRules AnyTimelineCounts { get; } = With(DatabaseRules.All with { Origin = false });
 
     /// <summary>Without the doubt of rule 8, a node that continues alone keeps an S that the other node has given
     /// up.</summary>
@@ -77,4 +78,18 @@ internal static class OldDatabaseRules
                         : Decider.Decide(state, command),
             },
         };
+
+    /// <summary>A report waits for a disk that hangs, and keep-alives repeat the last healthy one.</summary>
+    public static WorldRules ReportWaitsForDisk { get; } = With(DatabaseRules.All with { Ages = false });
+
+    /// <summary>A primary that dies slowly counts as serving, so its replicas leave the list.</summary>
+    public static WorldRules DyingPrimaryLosesReplicas { get; } = With(DatabaseRules.All with { Stale = false });
+
+    /// <summary>Of replicas with the same WAL, the first is promoted, whatever it has to replay.</summary>
+    public static WorldRules BacklogIsPromoted { get; } = With(DatabaseRules.All with { Backlog = false });
+
+    /// <summary>A base backup deletes all former data.</summary>
+    public static WorldRules FormerDataAreDeleted { get; } = With(DatabaseRules.All with { Keeps = false });
+
+    private static WorldRules With(DatabaseRules rules) => WorldRules.All with { Replica = rules };
 }

@@ -49,7 +49,7 @@ internal sealed class PrimaryEnds(World world)
         }
         WorldData[] replicas = [.. world.Hosts.Keys.Select(world.Database!.Of).Where(d => d.Confirms(data, list))];
         var isGuarded = !host.Guard.IsOutOfAction && !_exempt.Contains(host.Id);
-        var isConfirmed = host.IsTakingPart && replicas.Count(d => !d.IsSlow) >= list.Needed;
+        var isConfirmed = host.IsTakingPart && !data.IsHung && replicas.Count(d => !d.IsSlow) >= list.Needed;
         _ = Lasts(_confirmedSince, host.Id, isConfirmed);
         var isAlone = !list.IsNobody && (replicas.Length < list.Needed || !host.IsTakingPart);
         if (Lasts(_aloneSince, host.Id, isGuarded && isAlone) > Limit)

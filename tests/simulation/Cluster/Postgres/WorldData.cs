@@ -1,151 +1,99 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Databases;
+using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>What a host has of the database without its daemon: the server, the files that show how it has run, and the
-/// memory in the spool.</summary>
-internal sealed class WorldData
+/// <summary>The data of the database on one host of a <see cref="World"/>.</summary>
+internal sealed class WorldData : SimulatedData
 {
     private readonly World _world;
     private readonly WorldDatabase _database;
-    private int _names;
-
-    /// <summary>The order of the promotion that the server is carrying out; null: an operator has asked for
-    /// it.</summary>
-    private Promote? _promotion;
-    private (WorldData Source, string Name)? _connection;
 
     public WorldData(World world, WorldDatabase database, WorldHost host)
+        : base(host.Id, world.Random, database.Timelines, world.Rules.Replica)
     {
         (_world, _database, Host) = (world, database, host);
-        Server = new SimulatedServer(world.Random, database.Timelines);
-        Server.Stop();
-        Memory = NewCopy();
         Watch = new WorldPrimaryWatch(world, this);
     }
 
     public WorldHost Host { get; }
 
-    public SimulatedServer Server { get; }
-
     public WorldPrimaryWatch Watch { get; }
 
-    public bool IsPromotedByHand => _promotion is null;
-
-    public StoredReplica Memory { get; set; }
-
-    public bool IsRunning => Server.Role != ReplicaRole.Down;
-
-    /// <summary>Counts the ends of the server.</summary>
-    public int Ends { get; private set; }
-
-    /// <summary>The data directory has drcm.conf.</summary>
-    public bool HasSettings { get; set; }
-
-    /// <summary>The data directory has standby.signal. Each promotion removes it, and only drcmd puts it
-    /// back.</summary>
-    public bool HasSignal { get; set; }
-
-    /// <summary>pg_control shows that the server last ran as a replica.</summary>
-    public bool WasStandby { get; private set; }
+    public override TimeSpan Now => _world.Now;
 
     /// <summary>Until this time, drcmd and the WAL receiver are slow.</summary>
     public TimeSpan SlowUntil { get; set; }
 
-    public bool IsSlow => _world.Now < SlowUntil;
+    public bool IsSlow => Now < SlowUntil;
 
-    /// <summary>PostgreSQL does not receive from a server on an older timeline.</summary>
-    public bool IsStreaming =>
-        Server.Role == ReplicaRole.Standby
-        && _connection is var (source, _)
-        && Reaches(source)
-        && source.Server.End.Timeline >= Server.End.Timeline;
+    public override SimulatedData Of(NodeId node) => _database.Of(node);
 
-    public StoredReplica NewCopy() => new($"{ReplicaName.PrefixFor(Host.Id)}{++_names}{ReplicaName.WithSlot}");
+    public override ReplicaReport[] Reports() =>
+        [.. _world.Hosts.Values.Select(host => host.Copy?.Report).OfType<ReplicaReport>()];
 
-    /// <summary>The other server accepts a session from this host.</summary>
-    public bool Reaches(WorldData other) =>
-        other.IsRunning
-        && !other.Host.IsFrozen
-        && !_world.Network.IsCut(Host.Id, other.Host.Id)
-        && !_world.Network.IsCut(other.Host.Id, Host.Id);
+    public override void Say(string what) => _world.Say($"{Node} {what}");
+
+    public override bool Reaches(SimulatedData other) =>
+        base.Reaches(other)
+        && !_world.Hosts[other.Node].IsFrozen
+        && !_world.Network.IsCut(Node, other.Node)
+        && !_world.Network.IsCut(other.Node, Node);
 
     /// <summary>This replica streams from that primary, and its commits may wait for it.</summary>
     public bool Confirms(WorldData primary, SyncList list) =>
-        IsStreaming
-        && !Host.IsFrozen
-        && _connection is var (source, name)
-        && source == primary
-        && list.Copies.Contains(name);
+        IsStreaming && !Host.IsFrozen && !IsHung && Source == primary && list.Copies.Contains(ConnectedAs!);
 
-    public void Connect(WorldData source) => (_connection, Server.Source) = ((source, Memory.Name), source.Server);
-
-    public void Disconnect()
+    /// <summary>The disk of the data and of the spool hangs.</summary>
+    public void Hang(TimeSpan time)
     {
-        (_connection, Server.Source) = (null, null);
-        Server.Flush();
+        HungUntil = Now + time;
+        Host.Disk.Pause(HungUntil);
     }
 
-    public void Start()
+    /// <summary>A primary crashes, and needs this time to exit.</summary>
+    public void DieSlowly(TimeSpan time)
     {
-        Server.Start();
-        (HasSettings, HasSignal, WasStandby) = (true, true, true);
-    }
-
-    /// <summary>What is not flushed may be lost.</summary>
-    public void Stop()
-    {
-        if (!IsRunning)
+        if (Server.Role != ReplicaRole.Primary || Host.IsFrozen)
             return;
-        if (_world.Random.Chance(0.5))
-            Server.Flush();
-        Server.Stop();
-        Ends++;
-    }
-
-    /// <summary>The server completes the promotion by itself, even if the daemon ends.</summary>
-    public void BeginPromotion(Promote? order)
-    {
-        Disconnect();
-        Server.BeginPromotion();
-        _promotion = order;
-    }
-
-    /// <summary>An operator restores a backup from before the node's last report.</summary>
-    /// <returns>False: there is no such backup.</returns>
-    public bool Restore()
-    {
-        var records = (int)Math.Min(Memory.Known.Position - 1, Server.Wal.Length);
-        if (records < 1)
-            return false;
         Stop();
-        Server.CutTo(1 + _world.Random.Below(records));
-        (HasSignal, WasStandby) = (true, true);
-        return true;
+        DyingUntil = Now + time;
     }
+
+    public void LosePower()
+    {
+        Stop();
+        DyingUntil = default;
+    }
+
+    public void Heal() => SlowUntil = FlakyUntil = HungUntil = BacklogUntil = DyingUntil = TimeSpan.Zero;
 
     public void Advance()
     {
-        if (!IsRunning || Host.IsFrozen)
+        if (!IsRunning || Host.IsFrozen || IsHung)
             return;
-        if (Server.Role == ReplicaRole.Promoting && _world.Random.Chance(0.1))
+        if (Server.Role == ReplicaRole.Promoting && Random.Chance(0.1))
             EndPromotion();
-        if (!_world.Random.Chance(IsSlow ? 0.02 : 0.5) || !IsStreaming)
+        if (!Random.Chance(IsSlow ? 0.02 : 0.5) || !IsStreaming)
             return;
         Server.Flush();
-        Server.Receive(_connection!.Value.Name);
+        Receive();
     }
 
-    private void EndPromotion()
+    protected override void BecomePrimary(Promote? order)
     {
-        _world.Say($"{Host.Id} PostgreSQL is promoted at {Server.End}{(_promotion is null ? ", by hand" : "")}");
-        if (_promotion is { } order)
-            _database.Rows.Show(Host.Id, Server.Wal, order.History);
-        Server.BecomePrimary(_promotion?.List ?? SyncList.Closed);
+        if (order is not null)
+            _database.Rows.Show(Node, Server.Wal, order.History);
+        Server.BecomePrimary(order?.List ?? SyncList.Closed);
         // All processes of a replica have read its closed list long before (rule 1).
-        Server.Use(_promotion?.List ?? SyncList.Closed);
-        (HasSignal, WasStandby) = (false, false);
+        Server.Use(order?.List ?? SyncList.Closed);
+    }
+
+    protected override void Deleted(string wal)
+    {
+        if (_database.Kept.WhyNeeded(wal, _world.Hosts.Keys.Select(_database.Of)) is { } why)
+            _world.Fail($"{Node} {why}");
     }
 }

@@ -30,6 +30,8 @@ internal sealed class WorldDatabase
 
     public AcknowledgedRows Rows { get; }
 
+    public KeptRows Kept { get; } = new();
+
     public PrimaryEnds Ends { get; }
 
     public DatabaseOperator Operator { get; }
@@ -42,7 +44,7 @@ internal sealed class WorldDatabase
     public void Heal()
     {
         foreach (var data in _data.Values)
-            data.SlowUntil = TimeSpan.Zero;
+            data.Heal();
     }
 
     public void Advance()
@@ -59,11 +61,13 @@ internal sealed class WorldDatabase
             data.Advance();
             data.Watch.Advance();
             Ends.Check(data);
-            if (data.Server.Role != ReplicaRole.Primary || data.Host.IsFrozen)
+            if (data.Server.Role != ReplicaRole.Primary || data.Host.IsFrozen || data.IsHung)
                 continue;
             if (_world.Random.Chance(WriteChance))
                 data.Server.Write();
-            Rows.Acknowledge(node, data.Server.Acknowledged!);
+            var acknowledged = data.Server.Acknowledged!;
+            Rows.Acknowledge(node, acknowledged);
+            Kept.Acknowledge(acknowledged);
         }
     }
 

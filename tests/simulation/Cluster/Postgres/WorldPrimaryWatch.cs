@@ -49,7 +49,7 @@ internal sealed class WorldPrimaryWatch(World world, WorldData data)
 
     private void Probe()
     {
-        if (Clock < _probeAt || data.Server.Role != ReplicaRole.Primary)
+        if (Clock < _probeAt || data.Server.Role != ReplicaRole.Primary || data.IsHung)
             return;
         _probeAt = Clock + PrimaryDeadline.ProbeInterval;
         if (_probe is var (end, life) && life == data.Host.Life)

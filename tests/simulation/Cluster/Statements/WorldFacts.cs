@@ -61,7 +61,8 @@ internal sealed class WorldFacts(World world)
         if (world.Database is not { } database)
             return;
         var own = database.Of(host.Id).Server;
-        if (own.Role == ReplicaRole.Primary)
+        // One that dies slowly counts as late, like one that hangs.
+        if (own.Role == ReplicaRole.Primary || database.Of(host.Id).IsDying)
             _served[(host.Id, DatabaseCluster.Id)] = world.Now;
         _walEnds[(host.Id, own.Wal.Length)] = world.Now;
         foreach (var other in world.Hosts.Keys)

@@ -35,6 +35,10 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
     /// <summary>The server was a replica when it ran last.</summary>
     public bool IsReplica => State is StoppedInRecovery or InRecovery;
 
+    /// <exception cref="IOException">There is no such file.</exception>
+    public static ControlFile Readable(DatabaseFiles files) =>
+        Of(files) is { System: not 0 } control ? control : throw new IOException($"{files.Data}/{Name} cannot be read");
+
     /// <returns>Default: there is no such file.</returns>
     public static ControlFile Of(DatabaseFiles files) =>
         BestEffort.Read(

@@ -1,5 +1,6 @@
 using Drcm.Node.Replicas.Databases;
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
@@ -28,9 +29,7 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
                 SqlState: Npgsql.PostgresErrorCodes.InternalError
             };
 
-    /// <summary>A file that the server needs is gone, such as its shared memory after <c>RemoveIPC</c> of systemd. Only
-    /// a start recreates it, so drcm stops the server or asks for a restart.</summary>
-    public bool IsOfLostFile =>
+    public override bool IsOfLostFile =>
         InnerException
             is Npgsql.PostgresException
             {
@@ -38,10 +37,7 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
                 InvariantSeverity: "FATAL"
             };
 
-    /// <summary>The role may not log in, or the database accepts no sessions. A read-only replica cannot change that.
-    /// So drcm tells the administrator to allow the login on the primary, and how to get a new base backup for a
-    /// replica that cannot rejoin.</summary>
-    public bool IsLockedOut =>
+    public override bool IsLockedOut =>
         InnerException
             is Npgsql.PostgresException
             {
@@ -50,8 +46,15 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
                 InvariantSeverity: "FATAL",
             };
 
-    /// <summary>The server has no free connection; this is not about its disk. Callers treat the server as working, and
-    /// do without the session: they ask through a WAL sender, read the WAL files, or skip a check.</summary>
-    public bool IsFull =>
+    /// <summary>The server takes no session, because it is starting, crashing or shutting down.</summary>
+    public bool IsOfEndingServer => InnerException is Npgsql.PostgresException { SqlState: ['5', '7', 'P', ..] };
+
+    /// <summary>The server itself has refused, for another reason.</summary>
+    public bool IsOfLiveServer => InnerException is Npgsql.PostgresException && !IsOfEndingServer;
+
+    /// <summary>A failed start has no error code, but PostgreSQL names the file in each language.</summary>
+    public override bool IsOfAccessRules => Message.Contains("pg_hba.conf", StringComparison.Ordinal);
+
+    public override bool IsFull =>
         InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.TooManyConnections };
 }

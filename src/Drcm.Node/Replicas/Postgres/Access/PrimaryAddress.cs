@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
@@ -8,7 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <param name="Host">Address, or the directory of a socket.</param>
 /// <param name="User">Role with the attribute REPLICATION.</param>
 /// <param name="Password">Empty: the role needs none.</param>
-internal sealed record PrimaryAddress(string Host, int Port, string User, string Password)
+internal sealed record PrimaryAddress(string Host, int Port, string User, string Password) : ServerAddress(Host, Port)
 {
     /// <summary>The role that drcm creates on each primary for the other nodes.</summary>
     public const string Role = "drcm";

@@ -16,7 +16,11 @@ internal sealed class RewindMark(DatabaseFiles files)
 
     public bool IsSet => File.Exists(_path);
 
-    public bool IsFor(LogIndex promotion) => IsSet && File.ReadAllText(_path) == TextOf(promotion);
+    /// <summary>Null: the mark is not set. One that cannot be read names no promotion of the log.</summary>
+    public LogIndex? Promotion =>
+        !IsSet ? null
+        : long.TryParse(BestEffort.Read(() => File.ReadAllText(_path), ""), out var index) ? new LogIndex(index)
+        : LogIndex.None;
 
     /// <exception cref="IOException">Not stored.</exception>
     public void Set(LogIndex promotion) => DurableFile.Replace(_path, Encoding.UTF8.GetBytes(TextOf(promotion)));

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Data;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 

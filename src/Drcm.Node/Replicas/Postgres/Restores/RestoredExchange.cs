@@ -5,6 +5,7 @@ using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 

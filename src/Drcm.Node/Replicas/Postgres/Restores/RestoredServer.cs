@@ -182,7 +182,7 @@ internal sealed class RestoredServer
             throw new DatabaseException($"it has crashed; see {Files.Log}");
         var timeline = TimelineFile.Newest(Files);
         // A restore to the newest timeline stops at the first history file that the archive lacks.
-        var lastSharedTimeline = Math.Min(highest, TimelineFile.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
+        var lastSharedTimeline = Math.Min(highest, Lineage.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
         var laterTimelines = Enumerable.Range(lastSharedTimeline + 1, timeline - lastSharedTimeline);
         int[] unarchivedTimelines =
         [

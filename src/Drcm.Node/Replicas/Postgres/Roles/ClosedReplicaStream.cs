@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
@@ -58,8 +59,8 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer post
     /// it as connected and consistent since the last call.</summary>
     public void Report()
     {
-        var progress = orderWork.ReportedProgress;
-        orderWork.ReportedProgress = _flushedWalEnd is { } end
+        var progress = orderWork.Progress;
+        orderWork.Progress = _flushedWalEnd is { } end
             ? progress with
             {
                 FactsWithoutSession = ServerFacts.OfClosed(end) with { IsStreaming = true },

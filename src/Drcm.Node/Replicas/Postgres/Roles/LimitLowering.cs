@@ -47,7 +47,7 @@ internal static class LimitLowering
             "postgres",
         ];
         // After a power cut, the missing standby.signal must not look like a start by hand.
-        stateFile.BeginPromotion(stateFile.Stored.UsedPromotion);
+        stateFile.Change(memory => memory.Promoting(memory.UsedPromotion));
         var output = new StringBuilder();
         try
         {
@@ -63,7 +63,7 @@ internal static class LimitLowering
         finally
         {
             files.Owner.Store(files.StandbySignal, "");
-            stateFile.EndPromotion();
+            stateFile.Change(memory => memory with { IsPromoting = false });
         }
     }
 }

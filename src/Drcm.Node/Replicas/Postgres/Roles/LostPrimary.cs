@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
@@ -28,7 +29,7 @@ internal sealed class LostPrimary(ReplicaContext context)
     {
         var streamsFromDownNode =
             order is Follow follow && facts is { IsStreaming: true } && context.IsDown(follow.Primary);
-        if (!streamsFromDownNode || progress.FollowedPrimary is not { } primary)
+        if (!streamsFromDownNode || progress.FollowedPrimary is not PrimaryAddress primary)
         {
             (_probe, _hasAnswered) = (null, false);
             return false;

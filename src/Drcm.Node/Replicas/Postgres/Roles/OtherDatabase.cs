@@ -4,6 +4,7 @@ using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
@@ -55,7 +56,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
                 throw Refuse(fingerprint, order);
             // Only a primary can tell whose replica this is.
             if (order is not Follow follow)
-                throw new DatabaseException(OwnServer.IncompleteCopyMessage);
+                throw new DatabaseException(ReplicaAgent.IncompleteCopy);
             if (await IsUnrelatedToPrimaryAsync(context.Addresses(follow.Primary), cancellationToken))
                 throw Refuse(fingerprint, order);
         }
@@ -66,13 +67,9 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
     /// cluster, too.</summary>
     /// <returns>What becomes of another database; null: the data are not another database.</returns>
     /// <exception cref="DatabaseException">Nobody has agreed, or the primary does not answer.</exception>
-    public async Task<FormerData?> BeforeReplacingAsync(
-        ReplicaOrder order,
-        PrimaryAddress primary,
-        CancellationToken cancellationToken
-    ) =>
+    public async Task<FormerData?> BeforeReplacingAsync(Follow order, CancellationToken cancellationToken) =>
         Agreement.NameOf(context.Files) is not { } fingerprint
-        || !await IsUnrelatedToPrimaryAsync(primary, cancellationToken)
+        || !await IsUnrelatedToPrimaryAsync(context.Addresses(order.Primary), cancellationToken)
             ? null
         : context.Agreement.For(fingerprint) is { } consent
             ? FormerData.Kept($"they are another database, and {consent.Who} has agreed to their replacement")
@@ -122,7 +119,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
             + $"to keep it, take {context.Self} out of the nodes of {name}";
         // A request with consent may have arrived since the check. It is left for the next attempt.
         if (order is not Follow || context.Agreement.For(fingerprint) is null)
-            orderWork.TakeReinitRequest()?.SetResult(why);
+            orderWork.TakeReinitRequest()?.Invoke(why);
         return new DatabaseException(why);
     }
 }

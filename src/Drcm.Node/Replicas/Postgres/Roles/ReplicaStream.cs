@@ -3,12 +3,12 @@ using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Connects a replica to its primary, and finds out why it receives nothing. <c>FollowOrders</c> uses it
-/// whenever this node has to follow a primary, and takes a new base backup if the primary has removed the needed
-/// WAL.</summary>
+/// <summary>Connects a replica to its primary, and finds out why it receives nothing. <c>FollowSteps</c> uses it
+/// whenever this node has to follow a primary.</summary>
 internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings settings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -133,7 +133,7 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         while (true)
         {
             var session = await localSession.GetAsync(cancellationToken);
-            if ((await ServerFacts.TakeAsync(session, primary, context.Receiver, cancellationToken)).IsStreaming)
+            if ((await ServerQueries.TakeAsync(session, primary, context.Receiver, cancellationToken)).IsStreaming)
                 return null;
             if (IsDue(askedPrimaryAt))
             {
@@ -246,14 +246,4 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
         return null;
     }
-}
-
-/// <summary>What keeps a replica from receiving WAL, and drcm can mend.</summary>
-internal enum StreamObstacle
-{
-    /// <summary>The primary has removed WAL that the replica needs.</summary>
-    WalRemoved,
-
-    /// <inheritdoc cref="ReplicaStream.MayRestart"/>
-    ReplacedProgram,
 }

@@ -8,6 +8,7 @@ using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 

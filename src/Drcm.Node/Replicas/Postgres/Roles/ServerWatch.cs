@@ -3,16 +3,12 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>The result of one poll of a server.</summary>
-/// <param name="Flushed">The synchronous replicas that have flushed the WAL up to the position from which commits are
-/// proven to wait for the present <c>synchronous_standby_names</c>.</param>
-internal sealed record ServerAnswer(ServerFacts Facts, ImmutableArray<string> Flushed);
-
-/// <summary>Polls the running server for reports, and notices when it hangs: it answers no query or no new session, or
-/// writes no WAL. A server that returns an error does not count as hung.</summary>
+/// <summary>Polls the running server for reports, and notices when it hangs: it answers no query or no new session, writes
+/// no WAL, or does not finish its crash. Other errors are answers.</summary>
 internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 {
     /// <summary>Time without an answer after which a server counts as late; that is unusual even for a busy one. One
@@ -38,6 +34,9 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     private readonly CancellationTokenSource _disposal = new();
     private readonly RemainingWal _remainingWal = new(context.Files);
     private Task<ServerAnswer?>? _query;
+
+    /// <summary>The error of the last query; null: it has succeeded.</summary>
+    private DatabaseException? _refusal;
     private Task _connectProbe = Task.CompletedTask;
     private (ServerFacts Facts, long At)? _lastAnswer;
     private Postmaster? _server;
@@ -105,7 +104,9 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         );
         cancellationToken.ThrowIfCancellationRequested();
         var isConnectOverdue = !_connectProbe.IsCompleted && context.Time.GetElapsedTime(_probedAt) > PollTimeout;
-        CountSilence(isSilent: !_query.IsCompleted || _stalledWal.IsStuck || isConnectOverdue);
+        // A server that has crashed says "ready" until its last process has ended, which one on a bad disk never does.
+        var isDying = server.IsReady && _refusal is { IsOfEndingServer: true };
+        CountSilence(isSilent: !_query.IsCompleted || isDying || _stalledWal.IsStuck || isConnectOverdue);
         if (_unansweredFor > LateAfter)
             _lateAt = context.Time.GetTimestamp();
         if (_query.IsCompleted && await _query is { } answer)
@@ -113,11 +114,13 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             _lastAnswer = (answer.Facts, context.Time.GetTimestamp());
             return isFreshQuery ? answer : new ServerAnswer(answer.Facts with { IsStreaming = false }, []);
         }
-        // A busy server may refuse a session, or answer late, and still serves clients.
+        // A busy server may refuse a session, or answer late, and still serves clients. So may one without a socket.
+        var isStale =
+            !_query.IsCompleted || !(_refusal is { IsOfLiveServer: true } || server.LacksSocket(context.Files));
         if (_lastAnswer is { } last && context.Time.GetElapsedTime(last.At) < context.LostAfter)
-            return new ServerAnswer(last.Facts, []);
+            return new ServerAnswer(last.Facts, []) { IsStale = isStale };
         var facts = new ServerFacts(server.IsPrimary, _lastAnswer?.Facts.End ?? default, default, false, 0, null);
-        return server.IsReady ? new ServerAnswer(facts, []) : null;
+        return server.IsReady ? new ServerAnswer(facts, []) { IsStale = isStale } : null;
     }
 
     public async ValueTask DisposeAsync()
@@ -146,12 +149,13 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         try
         {
             var session = await OpenAsync(cancellationToken);
-            var facts = await ServerFacts.TakeAsync(
+            var facts = await ServerQueries.TakeAsync(
                 session,
-                progress.FollowedPrimary,
+                progress.FollowedPrimary as PrimaryAddress,
                 context.Receiver,
                 cancellationToken
             );
+            _refusal = null;
             await _stalledWal.CheckAsync(session, facts, cancellationToken);
             // Commits still wait for the last list during a switchover.
             if (progress.InForceSince is not null || !facts.IsPrimary)
@@ -161,7 +165,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             // Right after a promotion, healthy replicas are not awaited yet, because they still change their timeline.
             var isPastUnknown = _stalledReplicas.IsNew && _server?.Id != _replicaPid;
             var reports = isPastUnknown ? await context.ReplicaReports().WaitAsync(cancellationToken) : [];
-            var walSenders = await ServerFacts.ReplicasAsync(session, cancellationToken);
+            var walSenders = await ServerQueries.ReplicasAsync(session, cancellationToken);
             var flushed = walSenders
                 .GroupBy(sender => sender.Copy, sender => sender.Flushed)
                 .ToDictionary(sender => sender.Key, sender => sender.Max());
@@ -202,7 +206,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            _stalledWal = new(context.Time);
+            (_stalledWal, _refusal) = (new(context.Time), e as DatabaseException);
             return null;
         }
     }

@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
@@ -8,21 +9,6 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// server does not read drcm's settings, so drcm has to restart it.</summary>
 internal sealed class ForeignServer(ReplicaContext context, DatabaseServer server, MaintenanceHold maintenance)
 {
-    /// <summary>Stores that the last primary runs without its synchronous replicas, if it does.</summary>
-    /// <exception cref="IOException">Not stored.</exception>
-    public void MarkIfUnmanaged(ReplicaOrder order)
-    {
-        if (
-            order.History is [.., var last]
-            && context.StateFile.Stored.UsedPromotion == last.At
-            && server.Running is { IsPrimary: true, IsReady: true } running
-            && !running.IsOwn(context.Files)
-            // While drcm's own server exits, it has no command line and looks foreign. But it has this file.
-            && !File.Exists(context.Files.StandbySignal)
-        )
-            context.StateFile.MarkUnmanaged();
-    }
-
     /// <exception cref="OperationCanceledException">It may still run.</exception>
     public async Task EndAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {

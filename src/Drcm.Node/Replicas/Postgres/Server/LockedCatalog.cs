@@ -1,5 +1,4 @@
 using Drcm.Node.Replicas.Postgres.Access;
-using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
@@ -22,17 +21,20 @@ internal static class LockedCatalog
           and database in (0, (select oid from pg_database where datname = current_database()))
         """;
 
-    /// <summary>Whether a system catalog is locked. An old session may answer from its caches, and only wait at the
-    /// promotion.</summary>
-    /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<bool> IsLockedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        await session.OneAsync(CatalogLocksQuery, cancellationToken) is not null;
+    /// <summary>An old session may answer from its caches, and only wait at the promotion.</summary>
+    /// <exception cref="DatabaseException">A system catalog is locked, or the server does not answer.</exception>
+    public static async Task RefuseIfLockedAsync(DatabaseSession session, CancellationToken cancellationToken)
+    {
+        if (await session.OneAsync(CatalogLocksQuery, cancellationToken) is not null)
+            throw Locked();
+    }
 
     /// <summary>Runs the work, and passes on what it throws.</summary>
-    /// <returns>Null: the work has found a lock, or was cancelled because a local session waits for one.</returns>
-    public static async Task<WalEnd?> UnlessLockedAsync(
+    /// <exception cref="DatabaseException">The work was cancelled, because a local session waits for a
+    /// lock.</exception>
+    public static async Task<T> WatchAsync<T>(
         DatabaseFiles files,
-        Func<CancellationToken, Task<WalEnd?>> start,
+        Func<CancellationToken, Task<T>> start,
         CancellationToken cancellationToken
     )
     {
@@ -49,8 +51,11 @@ internal static class LockedCatalog
         await end.CancelAsync();
         await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        return work.IsCompletedSuccessfully ? await work : null;
+        return work.IsCompletedSuccessfully ? await work : throw Locked();
     }
+
+    private static DatabaseException Locked() =>
+        new("sessions wait for a lock from the WAL") { IsCatalogLocked = true };
 
     private static bool IsOfWaitingSession(string title) =>
         title.Contains(" [local] ", StringComparison.Ordinal) && title.EndsWith(" waiting", StringComparison.Ordinal);

@@ -166,7 +166,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         {
             // Record a promotion in progress. After a power cut, the missing standby.signal would otherwise look like a
             // promotion by hand (rule 9).
-            context.StateFile.BeginPromotion(context.StateFile.Stored.UsedPromotion);
+            context.StateFile.Change(memory => memory.Promoting(memory.UsedPromotion));
             _files.Owner.Do(() => File.Delete(_files.StandbySignal));
             NewCluster.WriteSettings(context, files);
             await prepared.Program.RunAsync(token);
@@ -215,7 +215,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                 SiblingFolders.Move($"{formerControlFile}.old", formerControlFile);
         });
         new DatabaseServer(_files).WriteStandbySignal();
-        context.StateFile.EndPromotion();
+        context.StateFile.Change(memory => memory with { IsPromoting = false });
         _stateFile.Store(note with { After = 0, Copy = "" });
         context.Notice($"{context.Database}: the upgrade is undone, and PostgreSQL {_files.Version} continues");
     }

@@ -6,7 +6,7 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>Compares the newest WAL of this node's data (the copy) with that of the primary. Timeline and position do
 /// not tell whether it is the same: a replica that somebody starts as a primary writes other records at the same
-/// positions. <c>HistoryCheck</c> uses it to find a replica with commits that the primary lacks.</summary>
+/// positions. The agent uses it to find a replica with commits that the primary lacks.</summary>
 internal static class SharedWal
 {
     /// <summary>Whether a part of the primary's segment has this digest; null without the segment. After a promotion,

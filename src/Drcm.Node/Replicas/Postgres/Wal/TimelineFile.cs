@@ -23,11 +23,6 @@ internal static class TimelineFile
             )
         );
 
-    /// <summary>The timelines from which a promotion can have begun this one; 0: none is known. After an interrupted
-    /// promotion, PostgreSQL also lists that timeline, which has no WAL.</summary>
-    public static int[] Parents(ImmutableArray<WalEnd> forks) =>
-        forks.IsEmpty ? [0] : [.. forks.Where(f => f.Position >= forks[^1].Position).Select(f => f.Timeline)];
-
     /// <summary>The highest timeline that the copy knows. A promotion begins the next one.</summary>
     /// <exception cref="IOException">The WAL is not there, for example because its disk is not mounted.</exception>
     public static int Newest(DatabaseFiles files) =>

@@ -6,6 +6,7 @@ using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.TestHosts;
 using Xunit;
 

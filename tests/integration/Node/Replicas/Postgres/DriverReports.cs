@@ -1,6 +1,7 @@
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.TestHosts;
 using Xunit;
 

@@ -35,7 +35,7 @@ public sealed class ListProofTests
         _ = Posix.Kill(checkpointer, 18);
         var since = await proof;
         while (
-            await ServerFacts.ReplicasAsync(session, TestContext.Current.CancellationToken)
+            await ServerQueries.ReplicasAsync(session, TestContext.Current.CancellationToken)
                 is not [("b", var flushed, true, true)]
             || flushed < since
         )
@@ -56,7 +56,7 @@ public sealed class ListProofTests
         await EnforceAsync(primary, session, SyncList.Nobody);
 
         await session.AskAsync(Insert, None);
-        Assert.Empty(await ServerFacts.ReplicasAsync(session, None));
+        Assert.Empty(await ServerQueries.ReplicasAsync(session, None));
     }
 
     [Fact]

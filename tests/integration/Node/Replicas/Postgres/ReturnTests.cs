@@ -309,7 +309,7 @@ public sealed class ReturnTests
 
     private static PostgresDriver DriverOf(TestDatabase old, TestDatabase next, ReplicaStateFile memory, WalEnd fork)
     {
-        memory.BeginPromotion(First);
+        memory.Change(stored => stored.Promoting(First));
         var driver = new PostgresDriver(SiteOf(old, next, memory));
         driver.Take(
             new Follow(Second, new NodeId("next"))

@@ -6,6 +6,7 @@ using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -34,6 +35,20 @@ public sealed class SickPrimaryTests
         Assert.Equal(before, trio[Primary].Database.Server.Running);
         trio.ChangeList(SyncList.Nobody);
         await trio.UntilAsync(Primary, r => r.Role is ReplicaRole.Down or ReplicaRole.Standby);
+    }
+
+    /// <summary>Its replicas lose it first. They would leave the list, and then none could take over.</summary>
+    [Fact]
+    public async Task Report_CrashesAndOneProcessDoesNotEnd_IsStale()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var files = trio[Primary].Database.Files;
+        Assert.False(trio[Primary].Report!.IsStale);
+
+        _ = Posix.Kill(Postmaster.Named(files, "background writer").Single(), DatabaseServer.Halt);
+        _ = Posix.Kill(Postmaster.Named(files, "checkpointer").Single(), Posix.SigKill);
+
+        await trio.UntilAsync(Primary, r => r is { Role: ReplicaRole.Primary, IsStale: true });
     }
 
     [Fact]

@@ -153,7 +153,7 @@ public sealed class SwitchoverTests
         var stopped = Stopwatch.GetTimestamp();
         Assert.True(
             trio[old].Database.Server.Running?.Id != server
-                || Stopwatch.GetElapsedTime(ordered, stopped) >= PrimaryOrders.PortTimeout,
+                || Stopwatch.GetElapsedTime(ordered, stopped) >= PrimarySteps.PortTimeout,
             "the address would leave while the server still has its port"
         );
         var takeover = trio.BeginTakeover();

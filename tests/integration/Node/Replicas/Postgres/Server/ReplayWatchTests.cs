@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Drcm.TestHosts;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -7,6 +7,7 @@ using Drcm.Node.Replicas.Postgres.Roles;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -76,33 +77,6 @@ public sealed class ReplicaWaitsTests : IDisposable
         }
 
         Assert.Equal(("no cluster", TimeSpan.FromSeconds(1)), (replica.Problem, wait));
-    }
-
-    [Fact]
-    public void Problems_PromotionHasFailed_NameItForTenMinutes()
-    {
-        var state = new WorkState(_clock, () => { });
-        state.RecentPromotionFailure.Reason = "no room";
-
-        _clock.Advance(TimeSpan.FromMinutes(9));
-        Assert.Equal("no room", state.Problems.TextFor(ProblemEffects.PromotionAtRisk));
-        _clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.Empty(state.Problems);
-    }
-
-    [Fact]
-    public void Problems_OrderWaitsAfterACheck_ThoseOfTheCheckStillNeedRepair()
-    {
-        var state = new WorkState(_clock, () => { }) { FailedPromotion = "failed" };
-        (string?, string?) Texts() =>
-            (state.Problems.TextFor(ProblemEffects.HindersOrder), state.Problems.TextFor(ProblemEffects.NeedsRepair));
-
-        state.SetCheckResult([new(default, "a"), new(default, "b")]);
-        Assert.Equal(("failed; a; b", "a; b"), Texts());
-        state.LastError = "error";
-        Assert.Equal(("error", "a; b"), Texts());
-        state.SetWaitReason("primary");
-        Assert.Equal(("primary", "a; b"), Texts());
     }
 
     /// <summary>A virtual clock that tells the test when the code has begun to wait, and for how long.</summary>

@@ -3,6 +3,7 @@ using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Settings;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;

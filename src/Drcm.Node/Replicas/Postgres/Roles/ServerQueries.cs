@@ -1,27 +1,13 @@
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Replicas.Postgres.Access;
-using Drcm.Node.Replicas.Postgres.Data;
-using Drcm.Node.Replicas.Postgres.Server;
 using Drcm.Node.Replicas.Postgres.Wal;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>The role and the WAL positions of a running server, as one poll finds them.</summary>
-/// <param name="End">End of the WAL on its disk; default: a replica that does not stream does not show it.</param>
-/// <param name="DurableWalEnd">A WAL position that survives a crash. drcm stores it (<see cref="StoredReplica"/>) to
-/// notice if the data return to an older state.</param>
-/// <param name="IsStreaming">It receives WAL from the primary that it has to follow.</param>
-/// <param name="Replayed">End of the WAL that queries see.</param>
-/// <param name="PrimaryEnd">End of the WAL of the server that a replica receives from; null: it receives none.</param>
-internal sealed record ServerFacts(
-    bool IsPrimary,
-    WalEnd End,
-    WalEnd DurableWalEnd,
-    bool IsStreaming,
-    long Replayed,
-    long? PrimaryEnd
-)
+/// <summary>Asks a running server for its role, its WAL positions and its replicas.</summary>
+internal static class ServerQueries
 {
     private const string PrimaryQuery = """
         select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
@@ -45,14 +31,6 @@ internal sealed record ServerFacts(
         select application_name, flush_lsn, state = 'streaming', sync_priority > 0
         from pg_stat_replication where flush_lsn is not null
         """;
-
-    /// <summary>The timeline of a primary's last checkpoint. If it is older than the present one, drcm makes a
-    /// checkpoint, which <c>pg_rewind</c> on the other nodes needs.</summary>
-    public int CheckpointTimeline { get; private init; }
-
-    /// <summary>The facts about a <see cref="ClosedReplica"/>, which cannot be queried.</summary>
-    public static ServerFacts OfClosed(WalEnd end) =>
-        new(IsPrimary: false, end, DurableWalEnd: default, IsStreaming: false, Replayed: 0, PrimaryEnd: null);
 
     /// <param name="followed">The server that a replica has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>

@@ -1,9 +1,9 @@
-namespace Drcm.Node.Replicas.Postgres.Access;
+namespace Drcm.StateMachine.Replicas.Databases.Agent;
 
 /// <summary>Blocks starts and repairs of PostgreSQL in maintenance mode, when server and files are left to the
 /// administrator. A server that drcm has started still follows the cluster log, because commits and takeovers on the
 /// other nodes wait for it.</summary>
-internal sealed class MaintenanceHold
+public sealed class MaintenanceHold
 {
     private volatile bool _isOn;
     private volatile bool _mayStart;
@@ -22,17 +22,17 @@ internal sealed class MaintenanceHold
         set => _mayStart = value;
     }
 
-    /// <exception cref="DatabaseException">Maintenance forbids the start.</exception>
+    /// <exception cref="ReplicaException">Maintenance forbids the start.</exception>
     public void ThrowIfStartForbidden()
     {
         if (IsOn && !MayStart)
-            throw new DatabaseException("PostgreSQL is stopped, and stays so until the maintenance ends");
+            throw new ReplicaException("PostgreSQL is stopped, and stays so until the maintenance ends");
     }
 
-    /// <exception cref="DatabaseException">The database is in maintenance.</exception>
+    /// <exception cref="ReplicaException">The database is in maintenance.</exception>
     public void ThrowIfOn()
     {
         if (IsOn)
-            throw new DatabaseException("PostgreSQL or its data need a repair, which waits until the maintenance ends");
+            throw new ReplicaException("PostgreSQL or its data need a repair, which waits until the maintenance ends");
     }
 }

@@ -1,14 +1,11 @@
-using Drcm.Node.Replicas.Postgres.Access;
-using Drcm.Node.Replicas.Postgres.Server;
-using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.Node.Replicas.Postgres.Roles;
+namespace Drcm.StateMachine.Replicas.Databases.Agent;
 
-/// <summary>How far this node's PostgreSQL server has carried out its order: the role that the cluster log assigns to
-/// it at the index <c>Entry</c>, such as following a primary. <c>PostgresDriver</c> builds its reports from this, and
-/// the cluster's leader waits for them before the next step of a failover.</summary>
-internal sealed record OrderProgress(LogIndex Entry)
+/// <summary>How far this node's server has carried out its order: the role that the cluster log assigns to it at the
+/// index <c>Entry</c>. <see cref="ReplicaReporter"/> builds reports from this, and the cluster's leader waits for them
+/// before the next step of a failover.</summary>
+public sealed record OrderProgress(LogIndex Entry)
 {
     /// <summary>Final end of the WAL of a replica that has stopped replicating, which the leader compares to choose the
     /// new primary; null: it may still receive WAL.</summary>
@@ -24,7 +21,7 @@ internal sealed record OrderProgress(LogIndex Entry)
     public bool IsSwitchedOver { get; init; }
 
     /// <summary>The server that a replica follows.</summary>
-    public PrimaryAddress? FollowedPrimary { get; init; }
+    public ServerAddress? FollowedPrimary { get; init; }
 
     /// <summary>This node's data are being rewound or replaced. The replica reports its stream as lost at once, so that
     /// the leader can remove it from the synchronous replicas.</summary>
@@ -39,6 +36,15 @@ internal sealed record OrderProgress(LogIndex Entry)
     /// <summary>End of the WAL when commits were proven to wait for <c>List</c>, the synchronous replicas. They count
     /// for a failover once enough have flushed this position. Null: there is no proof yet.</summary>
     public long? InForceSince { get; init; }
+
+    /// <summary>The replica accepts sessions, and its settings name that primary.</summary>
+    public OrderProgress Following(ServerAddress primary) =>
+        this with
+        {
+            FollowedPrimary = primary,
+            IsRejoining = false,
+            FactsWithoutSession = null,
+        };
 
     /// <summary>The role to report for a server with these facts.</summary>
     public ReplicaRole RoleWith(ServerFacts? facts) =>

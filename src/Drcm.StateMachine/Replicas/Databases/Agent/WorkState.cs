@@ -1,26 +1,27 @@
-using Drcm.Node.Replicas.Databases;
-using Drcm.Node.Replicas.Postgres.Data;
-using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
 
-namespace Drcm.Node.Replicas.Postgres.Roles;
+namespace Drcm.StateMachine.Replicas.Databases.Agent;
 
 /// <summary>The state that the work on an order shares with the replica's reports: its progress, its problems, and a
 /// pending request of <c>drcm postgres reinit</c>.</summary>
 /// <remarks>An order is what the cluster log demands of this server, such as to follow a primary. It is retried until
 /// it succeeds. A replica answers a takeover by reporting the final end of its WAL.</remarks>
-/// <param name="onProgress">Called when <see cref="ReportedProgress"/> has changed.</param>
-internal sealed class WorkState(TimeProvider time, Action onProgress)
+/// <param name="onProgress">Called when <see cref="Progress"/> has changed.</param>
+public sealed class WorkState(Action onProgress)
 {
     /// <summary>The answer to a reinit that another order has interrupted.</summary>
     public const string ReinitInterrupted = "the primary has changed or stopped meanwhile; repeat the command";
 
-    private TaskCompletionSource<string?>? _reinitRequest;
+    /// <summary>How long the status shows a failed promotion. Switchovers avoid the node for the same time.</summary>
+    private static readonly TimeSpan FailureShownFor = TimeSpan.FromMinutes(10);
+
+    private Action<string?>? _reinitRequest;
+    private volatile PromotionFailure? _promotionFailure;
     private volatile ReplicaProblem[] _orderProblems = [];
     private volatile ReplicaProblem[] _checkProblems = [];
 
     /// <summary>The progress of the newest order. Reports read it at any time.</summary>
-    public OrderProgress ReportedProgress
+    public OrderProgress Progress
     {
         get;
         set
@@ -29,23 +30,6 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
             onProgress();
         }
     } = new(LogIndex.None);
-
-    /// <summary>The problems that the work has met, the most urgent first.</summary>
-    public ReplicaProblem[] Problems
-    {
-        get
-        {
-            var orderProblems = _orderProblems;
-            var startEffects = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
-            return
-            [
-                .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder | startEffects, LastError),
-                .. orderProblems,
-                .. _checkProblems.Where(found => !orderProblems.Any(listed => listed == Hindering(found))),
-                .. ReplicaProblem.IfAny(ProblemEffects.PromotionAtRisk, RecentPromotionFailure.Reason),
-            ];
-        }
-    }
 
     /// <summary>The error of the last attempt; null: there was none, or the next attempt has come further.</summary>
     public string? LastError { get; set; }
@@ -61,20 +45,20 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
     /// <summary>Copied part of a base backup: 0 to 1.</summary>
     public double BackupProgress { get; set; }
 
-    /// <summary>The pause in which this replica lets others answer a takeover first; null: it does not, or the takeover
+    /// <summary>Until this time, the replica lets others answer a takeover first; null: it does not, or the takeover
     /// has ended.</summary>
-    public (long Since, TimeSpan Time)? TakeoverPause { get; set; }
+    public TimeSpan? PausedUntil { get; set; }
 
     /// <summary>Why the newest promotion has failed; null: the replica has served or followed since.</summary>
-    public string? FailedPromotion { get; set; }
+    public string? FailedPromotion { get; private set; }
 
-    /// <summary>Completes when the primary has stopped in a switchover, or after a timeout. The report waits for that,
-    /// because the floating address moves after the report. A client whose connection the kernel has accepted would
-    /// otherwise never learn that the server has ended.</summary>
-    public Task SwitchoverStop { get; set; } = Task.CompletedTask;
+    /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or were
+    /// rewound or copied from it. Until then, drcm does not rewind them, and keeps them for the operator if it replaces
+    /// them.</summary>
+    public bool IsComparedWithPrimary { get; set; }
 
-    /// <summary>A failed promotion that stays a warning for a while, even after the replica works again.</summary>
-    public PromotionFailure RecentPromotionFailure { get; } = new(time);
+    /// <summary>The server whose data were last checked in a detach. Only that one may be promoted.</summary>
+    internal int? CheckedServer { get; set; }
 
     /// <summary>The data directory holds an unrelated database, and nobody has agreed to its replacement. The node then
     /// refuses orders, and reports no replica.</summary>
@@ -87,13 +71,48 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
 
     public bool IsReinitRequested => _reinitRequest is not null;
 
-    /// <summary>Registers an operator's request for a new base backup. The next attempt at an order takes it.</summary>
-    /// <returns>Why the data were not replaced; null: they were.</returns>
-    public Task<string?> RequestReinitAsync() =>
-        (_reinitRequest ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    /// <summary>The problems that the work has met, the most urgent first.</summary>
+    public ReplicaProblem[] ProblemsAt(TimeSpan now)
+    {
+        var orderProblems = _orderProblems;
+        var startEffects = IsErrorOfStart ? ProblemEffects.FailsToStart : ProblemEffects.None;
+        var recentFailure = _promotionFailure is { } failure && now - failure.At < FailureShownFor ? failure.Why : null;
+        return
+        [
+            .. ReplicaProblem.IfAny(ProblemEffects.HindersOrder | startEffects, LastError),
+            .. orderProblems,
+            .. _checkProblems.Where(found => !orderProblems.Any(listed => listed == Hindering(found))),
+            .. ReplicaProblem.IfAny(ProblemEffects.PromotionAtRisk, recentFailure),
+        ];
+    }
 
-    /// <returns>Null: there is no request.</returns>
-    public TaskCompletionSource<string?>? TakeReinitRequest() => Interlocked.Exchange(ref _reinitRequest, null);
+    /// <summary>Registers an operator's request for a new base backup. The next attempt at an order takes it.</summary>
+    /// <param name="answer">Receives why the data were not replaced; null: they were.</param>
+    public void RequestReinit(Action<string?> answer) => _reinitRequest = TakeReinitRequest() + answer;
+
+    /// <returns>What answers the request; null: there is none.</returns>
+    public Action<string?>? TakeReinitRequest() => Interlocked.Exchange(ref _reinitRequest, null);
+
+    /// <summary>Forgets the progress and the problems of the attempt before, except for a failed promotion.</summary>
+    internal void Begin(ReplicaOrder order, bool isAfterTakeover)
+    {
+        IsFirstConnection = isAfterTakeover && order is Follow;
+        Progress = new OrderProgress(order.Entry) { Loss = order.Loss };
+        if (order is Follow)
+            (FailedPromotion, PausedUntil) = (null, null);
+        _orderProblems = PromotionProblems();
+    }
+
+    /// <summary>Another replica takes over within seconds, and this one may then look healthy. So the failure stays a
+    /// warning for a while.</summary>
+    public void NoteFailedPromotion(TimeSpan now, string why)
+    {
+        (_promotionFailure, FailedPromotion) = (new PromotionFailure(now, why), $"its promotion has failed: {why}");
+        _orderProblems = PromotionProblems();
+    }
+
+    internal void NoteServing() =>
+        (PausedUntil, FailedPromotion, _promotionFailure, _orderProblems) = (null, null, null, []);
 
     /// <summary>Records the progress of a base backup. Clears the error of an attempt that failed at once, because this
     /// one has come further.</summary>
@@ -111,26 +130,8 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
         LastError = null;
     }
 
-    /// <summary>How long a replica may receive nothing before commits stop waiting for it. Hosts are busiest after a
-    /// takeover, so a running server gets <c>hang_timeout</c> for its first connection.</summary>
-    public TimeSpan LostAfter(ReplicaContext context, ServerFacts? facts) =>
-        IsFirstConnection && facts is not null && context.HungAfter() > context.LostAfter
-            ? context.HungAfter()
-            : context.LostAfter;
-
-    /// <summary>Ends <see cref="IsFirstConnection"/> if a poll shows the stream of the order's timeline. A replica may
-    /// connect before the promotion has ended, and then loses its stream once more.</summary>
-    public void NoteStream(ReplicaOrder? order, ServerFacts? facts)
-    {
-        if (facts is { IsStreaming: true } && facts.End.Timeline > order?.History.LastOrDefault()?.From.Timeline)
-            IsFirstConnection = false;
-    }
-
     /// <summary>Forgets what has hindered the order.</summary>
     public void ClearOrderProblems() => _orderProblems = [];
-
-    /// <summary>Forgets what has hindered the order, except for <see cref="FailedPromotion"/>.</summary>
-    public void KeepOnlyFailedPromotion() => _orderProblems = PromotionProblems();
 
     /// <summary>Takes the result of the periodic check. Each problem is listed twice: for the present order, which
     /// a new order clears, and as needing repair, which only a later check clears.</summary>
@@ -156,4 +157,6 @@ internal sealed class WorkState(TimeProvider time, Action onProgress)
         };
 
     private ReplicaProblem[] PromotionProblems() => ReplicaProblem.IfAny(ProblemEffects.HindersOrder, FailedPromotion);
+
+    private sealed record PromotionFailure(TimeSpan At, string Why);
 }

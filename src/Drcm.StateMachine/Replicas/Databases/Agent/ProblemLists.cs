@@ -1,10 +1,10 @@
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
-namespace Drcm.Node.Replicas.Databases;
+namespace Drcm.StateMachine.Replicas.Databases.Agent;
 
 /// <summary>Condenses the problems of this node's database server, listed most urgent first, for its reports: into
 /// their combined consequences (effects), or into one text that fits an entry of the cluster log.</summary>
-internal static class ProblemLists
+public static class ProblemLists
 {
     public static ProblemEffects AllEffects(this IEnumerable<ReplicaProblem> problems) =>
         problems.Aggregate(ProblemEffects.None, (all, problem) => all | problem.Effects);

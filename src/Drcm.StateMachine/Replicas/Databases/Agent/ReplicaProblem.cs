@@ -1,10 +1,10 @@
-namespace Drcm.Node.Replicas.Databases;
+namespace Drcm.StateMachine.Replicas.Databases.Agent;
 
 /// <summary>Something that is wrong with this node's replica of a database. The status shows its text, and its effects
 /// feed decisions such as the choice of a switchover target. An order is the role that the cluster log assigns to the
 /// server, such as following a primary.</summary>
 /// <param name="Text">A clause with the place and the remedy. It is only for people; code reads the effects.</param>
-internal sealed record ReplicaProblem(ProblemEffects Effects, string Text)
+public sealed record ReplicaProblem(ProblemEffects Effects, string Text)
 {
     /// <summary>The periodic check of the server has listed the problem. The status shows such problems together.
     /// </summary>
@@ -17,7 +17,7 @@ internal sealed record ReplicaProblem(ProblemEffects Effects, string Text)
 
 /// <summary>The consequences of a <see cref="ReplicaProblem"/>, for the status and for drcm's decisions.</summary>
 [Flags]
-internal enum ProblemEffects
+public enum ProblemEffects
 {
     None = 0,
 
