@@ -29,8 +29,6 @@ internal sealed class CommandForwarder
     /// milliseconds.</summary>
     private static readonly TimeSpan OwnCopyTimeout = Patience.For(TimeSpan.FromSeconds(0.5));
 
-    private static readonly TimeSpan OwnCopyPace = TimeSpan.FromMilliseconds(2);
-
     private readonly string _self;
     private readonly IReplicatedLog _log;
     private readonly IPeerRequests _peers;
@@ -171,9 +169,10 @@ internal sealed class CommandForwarder
     /// <summary>The next command of a script may begin with this node's status, which should show this one.</summary>
     private async Task UntilAppliedAsync(long index, CancellationToken cancellationToken)
     {
-        var began = Time.GetTimestamp();
-        while (_loop.State.Version.Value < index && Time.GetElapsedTime(began) < OwnCopyTimeout)
-            await Task.Delay(OwnCopyPace, Time, cancellationToken);
+        var timeout = Task.Delay(OwnCopyTimeout, Time, cancellationToken);
+        while (_loop.NextState is var next && _loop.State.Version.Value < index && !timeout.IsCompleted)
+            _ = await Task.WhenAny(next, timeout);
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <summary>Answers another node that asks this one as the leader.</summary>

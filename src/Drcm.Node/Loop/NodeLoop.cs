@@ -58,6 +58,7 @@ internal sealed partial class NodeLoop : IDisposable
     private NodeCore _core = null!;
     private bool _isCaughtUp;
     private string? _lastLeader;
+    private volatile TaskCompletionSource _nextState = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _leaderChanges;
     private int _memberChanges;
 
@@ -87,6 +88,9 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>The present projection, for callers that only check whether there is work. On any thread; may lack
     /// inputs that were received a moment ago.</summary>
     public ClusterState State => _core is { } core ? core.State : ClusterState.Empty;
+
+    /// <summary>Completes when the next entry is applied. Take it before reading <see cref="State"/>.</summary>
+    public Task NextState => _nextState.Task;
 
     public void Start()
     {
@@ -177,7 +181,7 @@ internal sealed partial class NodeLoop : IDisposable
         {
             var state = AppliedEntry.Restore(entry);
             MarkFeatures(state.Level);
-            Post(now => _core.Restored(now, state));
+            PostEntry(now => _core.Restored(now, state));
             return;
         }
         var batch = EventCodec.Decode(entry.Payload);
@@ -188,12 +192,19 @@ internal sealed partial class NodeLoop : IDisposable
             if (happened.Event is ClusterConfigured configured)
                 configured.Prepare();
         }
-        Post(now =>
+        PostEntry(now =>
         {
             _core.Committed(now, new LogIndex(entry.Index), new Term(entry.Term), batch);
             _parts.Compaction.Applied(_core.State, entry.Payload.Length);
         });
     }
+
+    private void PostEntry(Action<TimeSpan> apply) =>
+        Post(now =>
+        {
+            apply(now);
+            Interlocked.Exchange(ref _nextState, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        });
 
     public void ChangeLeadership(Leadership leadership)
     {

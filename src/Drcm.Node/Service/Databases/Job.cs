@@ -70,6 +70,10 @@ internal sealed class Job(
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>A wait ends with each entry of the log. Reports of other nodes change without one, so it also ends after
+    /// this time.</summary>
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(250);
+
     private int _steps;
 
     public Guid Id { get; } = Guid.NewGuid();
@@ -210,11 +214,12 @@ internal sealed class Job(
     public async Task UntilAsync(TimeSpan timeout, Func<Task<string?>> whyNot)
     {
         var began = Stopwatch.GetTimestamp();
-        while (await whyNot() is { } why)
+        while (parts.Loop.NextState is var next && await whyNot() is { } why)
         {
             if (Stopwatch.GetElapsedTime(began) > timeout)
                 throw new JobException(RefusalCode.NotYet, $"after {Words.Span(timeout)}, {why}");
-            await Task.Delay(AskInterval, stop);
+            await next.WaitAsync(ReportInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
         }
     }
 
