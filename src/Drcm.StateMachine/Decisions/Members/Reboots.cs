@@ -33,11 +33,8 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
         var (names, left) = (Words.List(nodes), Remaining(nodes));
         if (IsUnderWay(nodes))
             return new(RefusalCode.NotYet, $"the votes are still being handed over, so do not reboot {names} yet");
-        if (command.HandsOverVotes && MayHandOver(nodes))
-            return null;
-        var missing = state.Voters.Union(Configured).Except(nodes).Except(left);
-        string[] away = [.. missing.Select(n => $"{n} {WhyAway(n) ?? WhyNoVote(n)}")];
-        if (left.Count * 2 > state.Voters.Count && BrokenLink(left) is var (from, to))
+        // These could not use the votes either.
+        if (BrokenLink(left) is var (from, to))
         {
             return new(
                 RefusalCode.NotYet,
@@ -45,6 +42,10 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
                     + $"does not hear {to}; mend that link first, drcm ping on {from} shows it"
             );
         }
+        if (command.HandsOverVotes && MayHandOver(nodes))
+            return null;
+        var missing = state.Voters.Union(Configured).Except(nodes).Except(left);
+        string[] away = [.. missing.Select(n => $"{n} {WhyAway(n) ?? WhyNoVote(n)}")];
         var cause = away.Length > 0 ? $", because {Words.List(away)}" : "";
         var remedy = away.Length > 0 ? "bring a voter back first" : "add a witness first";
         var further =
