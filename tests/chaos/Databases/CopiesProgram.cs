@@ -10,12 +10,12 @@ internal static class CopiesProgram
     private const int MinutesMax = 24 * 60;
 
     private const string Usage = """
-        Usage: Drcm.Chaos postgres [--minutes M] [--seed N] [--only KIND]...
+        Usage: Drcm.Chaos postgres [--minutes M] [--seed N] [--pair] [--only KIND]...
                Drcm.Chaos postgres --cuts N
 
         PostgreSQL with a copy on each of three hosts, without a shared disk. Random faults hit one host after the
-        other: power, cable, frozen and killed processes, full disks; in between the primary moves, and sync changes.
-        Four clients commit numbered rows all the time: one through the floating address, and one on each host as soon
+        other: power, cable, frozen and killed processes, full disks; half of them during a command.
+        Clients commit numbered rows all the time: one through the floating address, and one on each host as soon
         as it lets them. Needs root and PostgreSQL.
 
         An administrator makes mistakes, too: promotes, stops, starts and restores servers by hand, and leaves wrong
@@ -23,6 +23,7 @@ internal static class CopiesProgram
 
           --minutes M   default 10
           --seed N      of the faults (default: another one each time; it is printed)
+          --pair        two hosts and a router, and no mistakes
           --only KIND   only this fault or mistake; --only list names them
           --cuts N      no random faults: the primary loses its power N times
 
@@ -33,7 +34,7 @@ internal static class CopiesProgram
     public static async Task<int> RunAsync(ReadOnlyMemory<string> args, CancellationToken cancellationToken)
     {
         var (time, seed) = (TimeSpan.FromMinutes(10), Environment.TickCount & 0xffffff);
-        var (cuts, only) = (0, new List<string>());
+        var (cuts, isPair, only) = (0, false, new List<string>());
         if (args.Span is ["--only", "list"])
         {
             Console.WriteLine(string.Join('\n', FaultsRun.Kinds));
@@ -61,6 +62,8 @@ internal static class CopiesProgram
                 && many > 0
             )
                 cuts = many;
+            else if (args.Span[i] == "--pair")
+                isPair = true;
             else if (args.Span[i] == "--only" && ++i < args.Length && FaultsRun.Kinds.Contains(args.Span[i]))
                 only.Add(args.Span[i]);
             else
@@ -75,10 +78,14 @@ internal static class CopiesProgram
         {
             if (cuts > 0)
                 return await CutAsync(cuts, cancellationToken);
-            string[] kinds = [.. FaultsRun.Kinds.Where(k => only.Count == 0 || only.Contains(k))];
+            string[] kinds =
+            [
+                .. (isPair ? CopyFaults.All : FaultsRun.Kinds).Where(k => only.Count == 0 || only.Contains(k)),
+            ];
             var report = await FaultsRun.RunAsync(
                 time,
                 kinds,
+                isPair,
                 new Random(seed),
                 Console.Error.WriteLine,
                 cancellationToken

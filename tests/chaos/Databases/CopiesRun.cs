@@ -71,7 +71,8 @@ public sealed class CopiesRun : IAsyncDisposable
         string site,
         CancellationToken cancellationToken,
         int spoolMiB = 0,
-        bool mayEnd = false
+        bool mayEnd = false,
+        bool isPair = false
     )
     {
         var cluster = await ClusterOfHosts.StartAsync(
@@ -79,6 +80,8 @@ public sealed class CopiesRun : IAsyncDisposable
             configuration,
             _ => { },
             cancellationToken,
+            hosts: isPair ? 2 : ClusterConfiguration.Nodes,
+            isPair: isPair,
             site: site,
             spoolMiB: spoolMiB,
             mayEnd: mayEnd
@@ -256,13 +259,15 @@ public sealed class CopiesRun : IAsyncDisposable
         return text;
     }
 
-    internal static string Configuration(string sync, string lastNode = Backup) =>
+    /// <param name="isPair">Two nodes with a router as their tie-breaker, instead of three.</param>
+    internal static string Configuration(string sync, string lastNode = Backup, bool isPair = false) =>
         $"""
             [CM_SERVER]
             http_port = {HttpPort}
             keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
             dead_node_count = {ClusterTiming.Story.DeadCount}
             election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+            {(isPair ? $"arbitration_ip = {TestNetwork.GatewayAddress}" : "")}
             [CM_POSTGRES]
             {Database}, {CopiedDatabase.Data}
             [CM_IPADDRS]
@@ -273,7 +278,7 @@ public sealed class CopiesRun : IAsyncDisposable
             postgres:{Database}, sync={sync}
             {Node(1, "node_groups = shop")}
             {Node(2, Backup)}
-            {Node(3, lastNode)}
+            {(isPair ? "" : Node(3, lastNode))}
             """;
 
     private static string Node(int number, string lists) =>

@@ -26,10 +26,13 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
     public static ImmutableArray<string> All { get; } =
     [
         "power",
+        "power of all",
+        "reboot",
         "cable",
         "frozen host",
         "frozen PostgreSQL",
         "killed PostgreSQL",
+        "killed checkpointer",
         "killed daemon",
         "full disk",
         "move",
@@ -42,10 +45,13 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
         fault switch
         {
             "power" => daemon.PowerOffAsync(cancellationToken),
+            "power of all" => Task.WhenAll(cluster.Daemons.Select(each => each.PowerOffAsync(cancellationToken))),
+            "reboot" => ShutDownAsync(daemon, cancellationToken),
             "cable" => daemon.Host.UnplugAsync(cancellationToken),
             "frozen host" => SignalAsync(daemon, "STOP", Everything, cancellationToken),
             "frozen PostgreSQL" => SignalAsync(daemon, "STOP", Server, cancellationToken),
             "killed PostgreSQL" => SignalAsync(daemon, "KILL", Server, cancellationToken),
+            "killed checkpointer" => SignalAsync(daemon, "KILL", "[c]heckpointer", cancellationToken),
             "killed daemon" => daemon.KillAsync(cancellationToken),
             "full disk" => daemon.Host.RunAsync(
                 ["sh", "-c", $"cat /dev/zero >{CopiedDatabase.Data}/../ballast"],
@@ -81,6 +87,12 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
         }
     }
 
+    private static async Task ShutDownAsync(HostDaemon daemon, CancellationToken cancellationToken)
+    {
+        _ = await daemon.TerminateAsync(cancellationToken);
+        await daemon.PowerOffAsync(cancellationToken);
+    }
+
     /// <summary>It is not an error if there is no such process.</summary>
     private static Task SignalAsync(
         HostDaemon daemon,
@@ -93,7 +105,8 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
     {
         var control = cluster.Daemons[0].Control;
         var line = (await control.StatusAsync(cancellationToken)).Databases.Single();
-        await control.CommandAsync(new ResourceMoveRequest(Slot, line.Successors[0]), cancellationToken);
+        if (line.Successors is [var target, ..])
+            await control.CommandAsync(new ResourceMoveRequest(Slot, target), cancellationToken);
     }
 
     private async Task ConfigureAsync(CancellationToken cancellationToken)

@@ -4,7 +4,8 @@ using Drcm.TestHosts;
 namespace Drcm.Chaos.Databases;
 
 /// <summary>The cluster of <see cref="CopiesRun"/> under <see cref="CopyFaults"/> and an administrator's mistakes, one
-/// after the other. After each, all copies have to return.</summary>
+/// after the other. Half of the faults fall into one of <see cref="CopyCommands"/>. After each, all copies have to
+/// return.</summary>
 internal sealed class FaultsRun : IAsyncDisposable
 {
     /// <summary>Room for a copy, its successor, two backups and their WAL, and small enough to be filled.</summary>
@@ -24,7 +25,9 @@ internal sealed class FaultsRun : IAsyncDisposable
     private FaultsRun(ClusterOfHosts cluster, Random random, Action<string> progress)
     {
         (_cluster, _random, _progress) = (cluster, random, progress);
-        _faults = new CopyFaults(cluster, CopiesRun.Database, sync => CopiesRun.Configuration(sync));
+        _faults = new CopyFaults(cluster, CopiesRun.Database, sync =>
+            CopiesRun.Configuration(sync, isPair: cluster.Daemons.Length == 2)
+        );
         var step = cluster.Daemons.Length + 1;
         _writer = new RowWriter(cluster.Network, CopiesRun.Address, first: 1, step);
         // Each of the others clings to its host, so a row that a former primary acknowledges is noticed, because its
@@ -46,17 +49,19 @@ internal sealed class FaultsRun : IAsyncDisposable
     public static async Task<FaultsReport> RunAsync(
         TimeSpan time,
         IReadOnlyList<string> kinds,
+        bool isPair,
         Random random,
         Action<string> progress,
         CancellationToken cancellationToken
     )
     {
         await using var cluster = await CopiesRun.StartAsync(
-            CopiesRun.Configuration("available"),
+            CopiesRun.Configuration("available", isPair: isPair),
             $"{CopiedDatabase.Site}\n{SiteFolders.Make}",
             cancellationToken,
             SpoolMiB,
-            mayEnd: true
+            mayEnd: true,
+            isPair
         );
         await using var run = new FaultsRun(cluster, random, progress);
         return await run.RunAsync(time, kinds, cancellationToken);
@@ -123,9 +128,20 @@ internal sealed class FaultsRun : IAsyncDisposable
     {
         var daemon = Any(_cluster.Daemons);
         Tell($"{fault} on {daemon.Name}; {primary.Name} has the primary");
+        var command = Task.CompletedTask;
+        if (_random.Next(2) == 0 && fault is not ("move" or "sync"))
+        {
+            var words = Any(CopyCommands.All);
+            Tell($"  during {words}");
+            command = CopyCommands.RunAsync(words, Any(_cluster.Daemons.Remove(daemon)), primary, cancellationToken);
+            await PauseAsync(0, 2, cancellationToken);
+        }
         await _faults.InjectAsync(fault, daemon, cancellationToken);
         await PauseAsync(1, 5, cancellationToken);
-        await _faults.HealAsync(daemon, cancellationToken);
+        foreach (var each in _cluster.Daemons)
+            await _faults.HealAsync(each, cancellationToken);
+        await UntilAsync("the command has ended", () => Task.FromResult(command.IsCompleted), cancellationToken);
+        await command;
         _drawn.Add(new DrawnFault(fault));
     }
 
