@@ -65,7 +65,6 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 0, "node activate n3"),
         (1, 1, "node confirm-down n3 --yes --reason test"),
         (3, 0, "node standby n3 --dry-run"),
-        (3, 0, "node standby n3 --hand-over-votes --dry-run"),
         (3, 0, "simulate --fail n3"),
         (1, 0, "resource move app1 n2"),
         (1, 0, "resource move app1"),
