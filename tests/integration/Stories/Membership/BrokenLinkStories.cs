@@ -48,7 +48,7 @@ public sealed class BrokenLinkStories
             [CM_NODE]
             nodename = node{number}
             hostname = node{number}
-            keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}
+            keep_alive_ip = 10.88.0.1{number}
 
             """;
 }
