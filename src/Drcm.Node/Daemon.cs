@@ -131,6 +131,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         var isOfHost = ExitCode == 0 && await HostShutdown.Of(parts.Identity.Id).HasBegunAsync();
         if (ExitCode == 0)
         {
+            parts.Replicator.BeginShutdown();
             parts.Loop.Shutdown(isOfHost);
             await Task.WhenAny(parts.Loop.Left, parts.Loop.Ended, Task.Delay(HandoverMax, cancellationToken));
             if (!parts.Loop.Left.IsCompleted)

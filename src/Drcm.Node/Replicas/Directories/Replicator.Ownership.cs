@@ -25,6 +25,11 @@ internal sealed partial class Replicator
     private static readonly TimeSpan LearningTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<string, Handover> _handovers = new(StringComparer.Ordinal);
+    private readonly CancellationTokenSource _shutdown = new();
+
+    /// <summary>A daemon that shuts down waits only seconds for a switchover, and then stops the group without a last
+    /// push. So from now on, no push holds a switchover up.</summary>
+    public void BeginShutdown() => _shutdown.Cancel();
 
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
@@ -74,17 +79,18 @@ internal sealed partial class Replicator
         );
     }
 
-    /// <summary>Makes the early push of the directories that move with a database. Its switchover comes before any
-    /// stop, and cannot be taken back. The log learns of a failure, and then chooses another target or none.</summary>
+    /// <summary>Makes the early push of the directories that move with a database. A planned switchover comes before
+    /// any stop, and cannot be taken back. The log learns of a failure, and then chooses another target or none.</summary>
     /// <returns>Why the switchover has to wait; null: it may begin.</returns>
     public async Task<string?> BeforeSwitchoverAsync(ResourceId database, CancellationToken cancellationToken)
     {
         var state = _hasRows || HasLists ? await Links.ReadState() : ClusterState.Empty;
         if (state.Databases.GetValueOrDefault(database.Nickname)?.Move is not { Node: var target })
             return null;
+        using var early = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _shutdown.Token);
         var failures = await Task.WhenAll(
             from files in FilesOf(state)
-            where files.Members.Any(member => member.Resource == database)
+            where files.Members.Any(member => member.Resource == database) && IsPlanned(state, files)
             where files.Handover > TimeSpan.Zero && WhyNotPush(state, files) is null
             let handover = new Handover(state, files, files.OwnerIn(state).Token)
             from to in TargetsOf(state, handover)
@@ -94,9 +100,10 @@ internal sealed partial class Replicator
 
         async Task<string?> PushToAsync(Handover handover, NodeId to)
         {
-            await PushEarlyAsync(handover, to, cancellationToken);
+            if (!early.IsCancellationRequested)
+                await PushEarlyAsync(handover, to, early.Token);
             cancellationToken.ThrowIfCancellationRequested();
-            if (handover.Failed.GetValueOrDefault(to) is not { } result)
+            if (early.IsCancellationRequested || handover.Failed.GetValueOrDefault(to) is not { } result)
                 return null;
             await ReportAsync(state, handover.Files, to, result, isLast: false, cancellationToken);
             // The log has chosen a target that it knew to be behind, or knows no copies yet.
@@ -188,16 +195,23 @@ internal sealed partial class Replicator
     private async Task PushEarlyAsync(Handover handover, CancellationToken cancellationToken)
     {
         var (state, files, name) = (handover.State, handover.Files, CopyName.Of(handover.Files));
-        var isPlanned =
-            files.Members.Any(member => state.Slots.GetValueOrDefault(member)?.MoveTarget is not null)
-            || state.Nodes[_self].Standby is StandbyKind.Operator or StandbyKind.Shutdown
-            || (
-                files.Slot.Id.Home != _self && state.Nodes[_self] is { Standby: StandbyKind.None, Unfit.IsEmpty: true }
-            );
         var isServing = !DatabasesOf(state, files).Any(database => database.PrimaryNode != _self);
-        var targets = isPlanned && isServing ? TargetsOf(state, handover) : [];
+        var targets = IsPlanned(state, files) && isServing ? TargetsOf(state, handover) : [];
         EndPushes(push => push.Name == name && !targets.Contains(push.To));
         await Task.WhenAll(targets.Select(to => PushEarlyAsync(handover, to, cancellationToken)));
+    }
+
+    /// <summary>Whether an operator, a shutdown or a failback moves the files, and not a fault of this node.</summary>
+    private bool IsPlanned(ClusterState state, ReplicatedFiles files)
+    {
+        var (self, slots) = (state.Nodes[_self], files.Members.Select(state.Slots.GetValueOrDefault).ToArray());
+        return slots.Any(slot => slot?.MoveTarget is not null)
+            || self.Standby is StandbyKind.Operator or StandbyKind.Shutdown
+            || (
+                files.Slot.Id.Home != _self
+                && self is { Standby: StandbyKind.None, Unfit.IsEmpty: true, LostLinks.IsEmpty: true }
+                && !slots.Any(slot => slot?.Failures.ContainsKey(_self) == true)
+            );
     }
 
     private async Task PushEarlyAsync(Handover handover, NodeId to, CancellationToken cancellationToken)

@@ -128,6 +128,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         _leaseTimer.Dispose();
         _meter.Dispose();
+        _shutdown.Dispose();
     }
 
     /// <returns>True: a change waits for its delay.</returns>

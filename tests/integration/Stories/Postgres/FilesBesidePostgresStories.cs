@@ -37,20 +37,65 @@ public sealed class FilesBesidePostgresStories
         Assert.Equal(("1 2 3", "node2"), (files, (await shop.EventsAsync("database.promoted"))[^1].Node));
     }
 
+    [Fact]
+    public async Task Shutdown_ThePushIsSlow_TheDatabaseMovesFirstAndAllFilesArrive()
+    {
+        Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, disks: Mount);
+        await shop.BeginAsync();
+        await ReplicateAsync(shop);
+        await ShopCluster.RunAsync(shop[1], $"echo 2 >{Www}/b");
+        // No push ends before the database has moved.
+        await SignalSshAsync(shop, "STOP");
+
+        var ending = shop[1].TerminateAsync(Test);
+        await shop.Hosts.UntilAsync(
+            "the primary has stopped",
+            async _ => (await ClusterOfHosts.EventsAsync(shop[2], Test)).Any(e => e.Event == "database.takeover_begun"),
+            Test
+        );
+        await SignalSshAsync(shop, "CONT");
+        await ending;
+
+        Assert.Equal("1 2", await ShopCluster.RunAsync(shop[2], $"cat {Www}/* | xargs"));
+    }
+
+    [Fact]
+    public async Task Failover_ACheckIsBadAndNoPushArrives_TheGroupMovesAllTheSame()
+    {
+        Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, disks: $"{Mount}; touch /run/well");
+        await shop.BeginAsync();
+        await ReplicateAsync(shop, "\nip:shop, with=check:well\n[CM_CHECKS]\nwell, file /run/well, check_interval=0.2");
+        await RemountAsync(shop, "ro");
+
+        await ShopCluster.RunAsync(shop[1], $"echo 2 >{Www}/b; rm /run/well");
+
+        await shop.UntilAsync("the group runs on node2", s =>
+            s.Slots.All(l => l is { IsRunning: true, Owner: "node2" })
+        );
+    }
+
+    private static async Task SignalSshAsync(ShopCluster shop, string signal)
+    {
+        foreach (var daemon in shop.Hosts.Daemons.Skip(1))
+            await ShopCluster.RunAsync(daemon, $"id=$(cat /run/sshd.pid); kill -{signal} $id $(pgrep -P $id)");
+    }
+
     private static async Task RemountAsync(ShopCluster shop, string mode)
     {
         foreach (var daemon in shop.Hosts.Daemons.Skip(1))
             await ShopCluster.RunAsync(daemon, $"mount -o remount,{mode} {Www}");
     }
 
-    private static async Task ReplicateAsync(ShopCluster shop)
+    private static async Task ReplicateAsync(ShopCluster shop, string options = "")
     {
         await SyncHost.MakeKeysAsync(shop[1].Host, Test);
         foreach (var daemon in shop.Hosts.Daemons)
             await SyncHost.ReadyAsync(daemon.Host, shop[1].Host, Test);
         await ShopCluster.RunAsync(shop[1], $"echo 1 >{Www}/a");
         var row = $"[CM_REPLICATION]\nwww, group:shop, {Www}, mirror, every=3600, key={SyncHost.Key}\n";
-        var text = ShopCluster.Configuration(ClusterTiming.Calm, "sync=available") + row;
+        var text = ShopCluster.Configuration(ClusterTiming.Calm, $"sync=available{options}") + row;
         await ShopCluster.CommandAsync(shop[1], new ConfigApplyRequest(text));
         await shop.Hosts.UntilAsync(
             "a complete push",
