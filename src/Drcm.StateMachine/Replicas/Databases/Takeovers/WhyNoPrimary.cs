@@ -29,7 +29,11 @@ internal static class WhyNoPrimary
         var (name, lastPrimary) = (database.FullName, database.Last.Node);
         if (why is null)
         {
-            if (view.Of(lastPrimary) is { Role: ReplicaRole.Promoting, Unreplayed: >= ReplicaReport.BacklogBytes })
+            // A server that receives no WAL shows only what it has replayed. The log has the end of its WAL.
+            if (
+                view.Of(lastPrimary) is { Role: ReplicaRole.Promoting, Replayed: > 0 and var replayed }
+                && database.Last.From.Position - replayed >= ReplicaReport.BacklogBytes
+            )
                 return $"{lastPrimary} has a backlog of WAL to replay before it can be the primary of {name}";
             return view.Serving(database) is { IsHung: true } hung
                 ? $"{BeginTakeover.Hangs(database, hung)}, and no replica can take over"
