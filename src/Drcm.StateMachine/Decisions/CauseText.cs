@@ -49,6 +49,8 @@ internal static class CauseText
             CauseCode.Check =>
                 $"{cause.Of} {(cause.Of.Contains(' ', StringComparison.Ordinal) ? "are" : "is")} bad on {cause.Owner}",
             CauseCode.Primary => $"{cause.Owner} no longer has the primary of {cause.Of}",
+            CauseCode.Role when cause.Target is { } holder => $"{holder} has the role {cause.Of} now",
+            CauseCode.Role => $"{cause.Owner} no longer has the role {cause.Of}",
             _ => Sentences.Failing(cause.Owner, cause.Of.Length > 0 ? cause.Of : "it", cause.Amount),
         };
 
@@ -79,7 +81,7 @@ internal static class CauseText
         {
             CauseCode.Operator =>
                 $"an operator wants {slots} on {target}: {owner} stops {them}, then {target} starts {them}",
-            CauseCode.Primary => $"{FaultOf(state, cause) ?? Clause(cause)}: {owner} stops {slots}"
+            CauseCode.Primary or CauseCode.Role => $"{FaultOf(state, cause) ?? Clause(cause)}: {owner} stops {slots}"
                 + (target is null ? "" : $", then {target} starts {them}"),
             CauseCode.Failures
             or CauseCode.Standby

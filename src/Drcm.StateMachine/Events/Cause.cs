@@ -84,4 +84,8 @@ public enum CauseCode
     /// <summary>A takeover has promoted a node in maintenance, which takes no slots. Only a reason for a handover:
     /// never stored.</summary>
     Maintenance,
+
+    /// <summary>The owner has lost the role <see cref="Cause.Of"/>, which <see cref="Cause.Target"/> has now, or no
+    /// single node.</summary>
+    Role,
 }

@@ -99,7 +99,7 @@ public sealed class CheckRecord(CheckDefinition check)
         }
         Tell(why, now, ReasonPause);
         _wait =
-            !(now - _trustedAt < Soon + _wait) ? TimeSpan.Zero
+            Check.IsRole || !(now - _trustedAt < Soon + _wait) ? TimeSpan.Zero
             : _wait == TimeSpan.Zero ? OwnLinks.GoodAfter
             : Doubled(_wait, OwnLinks.GoodAfterMax);
         if (_wait > TimeSpan.Zero)

@@ -191,7 +191,9 @@ internal static class Assignment
             return $"{id} is a witness";
         if (node.Status != NodeStatus.Up)
             return $"{id} is not up";
-        var isWayBack = node.Standby == StandbyKind.Operator && PlannedMoves.Open(state, unit)?.From == id;
-        return node.Standby == StandbyKind.None || isWayBack ? null : $"{id} stands by";
+        var isOnlyChoice =
+            node.Standby == StandbyKind.Operator
+            && (PlannedMoves.Open(state, unit)?.From == id || !Topology.Of(definition).RolesOf(unit).IsEmpty);
+        return node.Standby == StandbyKind.None || isOnlyChoice ? null : $"{id} stands by";
     }
 }

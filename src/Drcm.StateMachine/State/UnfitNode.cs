@@ -73,7 +73,7 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
                 );
             }
         }
-        found.RemoveAll(u => u.Served.IsEmpty && IsOfPrimary(state, u));
+        found.RemoveAll(u => u.Served.IsEmpty && IsExpected(state, u));
         return found.DrainToImmutable();
     }
 
@@ -101,8 +101,10 @@ public sealed record UnfitNode(NodeId Node, string What, Unfitness Known, Immuta
             .FirstOrDefault(node => node is not null);
     }
 
-    /// <summary>A primary is never a replica. There, such a check only keeps an address away.</summary>
-    private static bool IsOfPrimary(ClusterState state, UnfitNode unfit) => PrimaryOf(state, unfit.What) == unfit.Node;
+    /// <summary>A primary is never a replica, and only one node has a role. Such a check only keeps an address
+    /// away.</summary>
+    private static bool IsExpected(ClusterState state, UnfitNode unfit) =>
+        PrimaryOf(state, unfit.What) == unfit.Node || Topology.Of(state.Definition!).IsRole(unfit.What);
 
     private static NodeId? PrimaryOf(ClusterState state, string what) =>
         ReadBy(state.Definition!, what) is { } database ? state.Databases.GetValueOrDefault(database)?.Last.Node : null;

@@ -2,6 +2,7 @@ using Drcm.Simulation.Broken;
 using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Roles;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
@@ -119,6 +120,10 @@ internal static class ClusterBreaks
             ["group-on-two-nodes"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetGroups }, 4),
             ["neighbours-tied-together"] = new(WorldRules.All with { Decisions = WrongTransitions.TieNeighbours }, 5),
             ["comes-before-what-it-needs"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetNeeds }, 5),
+            ["stays-without-the-role"] = new(WorldRules.All with { Decisions = WorldRole.Forgotten })
+            {
+                Random = new() { HasRole = true },
+            },
             ["stopped-before-it-is"] = Of(ReconcilerRules.All with { ReportsAfterStop = false }, 3),
             ["leader-alone-declares-death"] = new(WorldRules.All with { Decisions = LyingLeaders.DeclaresDeathAlone })
             {

@@ -32,6 +32,7 @@ internal static class ClusterCommand
         --directories: a replicated directory; no push may destroy a write without setting it aside. Not with
         --upgraded, --recovered, --databases or --disks.
         --sites: two sites and a witness, up to 30 ms apart; sites and their link fail. Not with another kind.
+        --roles: an address follows a role that moves, vanishes and doubles. Not with another kind.
         --planned: standbys and moves while a node is away or cannot start anything. All that ran has to run again.
         --lasting: other faults: one lasts, then hosts fail together. Also tries margins, forecasts and remedies.
         Not with --upgraded or --recovered.
@@ -72,6 +73,9 @@ internal static class ClusterCommand
                     break;
                 case "--directories":
                     options = options with { HasDirectory = true };
+                    break;
+                case "--roles":
+                    options = options with { HasRole = true };
                     break;
                 case "--planned":
                     options = options with { IsPlanned = true };

@@ -1,6 +1,7 @@
 using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Roles;
 using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.Simulation.Cluster.Statements;
 
@@ -57,6 +58,9 @@ internal sealed record ClusterOptions
     /// <summary>The cluster has two sites and a witness, with delay between them.</summary>
     public bool HasSites { get; init; }
 
+    /// <summary>An address and a crontab follow a role that another program elects.</summary>
+    public bool HasRole { get; init; }
+
     /// <summary>One fault lasts, and then hosts fail together, in place of the many short faults.</summary>
     public bool IsLasting { get; init; }
 
@@ -81,6 +85,7 @@ internal sealed record ClusterOptions
 
     private ClusterStory FaultsOf(ulong seed) =>
         HasSites ? SiteStories.Of(seed, this)
+        : HasRole ? WorldRole.Among(ClusterStory.Of(seed, Nodes, Faulty))
         : HasDirectory ? DirectoryCluster.StoryOf(seed, this)
         : HasDisk ? DiskStories.Of(seed, this)
         : HasDatabase ? DatabaseStories.Of(seed, this)
@@ -103,7 +108,8 @@ internal sealed record ClusterOptions
         $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
         + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
         + $"{(HasDirectory ? " --directories" : "")}{(IsLasting ? " --lasting" : "")}"
-        + $"{(HasSickDisks ? " --sick-disks" : "")}{(BootsAlone ? " --boot-alone" : "")}"
+        + $"{(HasRole ? " --roles" : "")}{(HasSickDisks ? " --sick-disks" : "")}"
+        + $"{(BootsAlone ? " --boot-alone" : "")}"
         + $"{(IsPlanned ? " --planned" : "")}{(HasSites ? " --sites" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}"
         + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
         + $"{(Break is null ? "" : $" --break {Break}")}";

@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Roles;
 using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -31,6 +32,7 @@ internal sealed record ClusterStory(
     private static readonly SortedDictionary<string, Func<int, ClusterDefinition>> Shapes = new(StringComparer.Ordinal)
     {
         ["plain"] = WorldCluster.Of,
+        [WorldRole.Shape] = WorldRole.Cluster,
         ["fenced"] = WorldCluster.Fenced,
         ["plain-witness"] = n => WorldCluster.WithArbitrator(WorldCluster.Witnessed(n)),
         ["plain-pair"] = n => WorldCluster.WithArbitrator(WorldCluster.Of(n)),

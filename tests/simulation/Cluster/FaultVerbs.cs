@@ -1,5 +1,6 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Roles;
 using Drcm.Simulation.Cluster.SeveralSites;
 using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
@@ -37,6 +38,8 @@ internal static class FaultVerbs
             ["clone"] = (0, 9000, (_, h, s) => h.Clone.Boot(h, s.Duration)),
             ["unplug"] = (0, 20000, (_, h, s) => h.Unplug(s.Duration)),
             ["ail"] = (0, 20000, (_, h, s) => h.Ail(s.Duration)),
+            ["elect"] = (0, 1, WorldRole.Elect),
+            ["try-election"] = (0, 1, WorldRole.Try),
             ["fail-fencing"] = (15, 6000, (w, _, s) => w.FenceFailsUntil = w.Now + s.Duration),
             ["confirm-down"] = (15, 1, ConfirmDown),
             ["full-run-dir"] = (15, 6000, (w, h, s) => h.TroubledUntil = w.Now + s.Duration),

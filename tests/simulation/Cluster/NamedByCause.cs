@@ -83,6 +83,7 @@ internal sealed class NamedByCause
                 && row.Checks.Split(' ').Any(c => cause.Of.Contains($"check:{c}", StringComparison.Ordinal))
                 && _isHindered(cause.Owner, row.Id)
             ),
+            CauseCode.Role => $"check:{Row(slot.Id)?.Checks}" == cause.Of && _isHindered(cause.Owner, slot.Id.Resource),
             CauseCode.Stop or CauseCode.Restart => IsAny(_together.AllNeeded(slot.Id), s => s.Stop is not null),
             CauseCode.Needs => IsAny(
                 _together.AllNeeded(slot.Id).Except(_together.AllBefore(slot.Id)).SelectMany(_together.All),

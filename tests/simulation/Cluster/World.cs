@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Directories;
 using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
+using Drcm.Simulation.Cluster.Roles;
 using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
@@ -229,6 +230,8 @@ internal sealed class World
         Drbd?.Heal();
         foreach (var host in _hosts)
             host.Heal();
+        if (Definition.Checks.Any(check => check.IsRole))
+            WorldRole.ElectOne(this);
     }
 
     public void RunFor(TimeSpan duration)
@@ -262,6 +265,9 @@ internal sealed class World
                 return false;
             var isSettled = slot.Phase switch
             {
+                _ when !topology.RolesOf(known.Unit).IsEmpty => slot is { Phase: SlotPhase.Started, Owner: { } owner }
+                    && Hosts[owner].HasRole
+                    && Hosts[owner].Runs(known.Resource),
                 SlotPhase.Started => Hosts[slot.Owner!.Value].Runs(known.Resource)
                     && (
                         slot.Owner == slot.Id.Home

@@ -128,8 +128,7 @@ internal static class StatusTables
 
     private static bool IsWell(NodeLine node) => NodeWord(node).Tone == Tone.Good;
 
-    private static bool IsWell(SlotLine slot) =>
-        slot is { IsRunning: true, LastFailure: "" } && slot.Owner == slot.Home;
+    private static bool IsWell(SlotLine slot) => slot is { IsRunning: true, LastFailure: "", IsAtHome: true };
 
     private static TableModel Resources(ClusterStatus status) =>
         new(
@@ -183,7 +182,7 @@ internal static class StatusTables
             SlotPhase.Assigned => new Cell("starting", Tone.Warn),
             SlotPhase.Started when slot.IsUnconfirmed => new Cell("unconfirmed", Tone.Bad),
             SlotPhase.Started when slot.Degraded is not null => new Cell("degraded", Tone.Warn),
-            SlotPhase.Started when slot.Owner == slot.Home => new Cell("running", Tone.Good),
+            SlotPhase.Started when slot.IsAtHome => new Cell("running", Tone.Good),
             SlotPhase.Started => new Cell("on backup", slot.IsKeptAway ? Tone.Good : Tone.Warn),
             SlotPhase.Revoked => new Cell("stopping", Tone.Warn),
             SlotPhase.Releasing => new Cell("releasing", Tone.Bad),

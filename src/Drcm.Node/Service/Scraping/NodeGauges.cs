@@ -148,7 +148,7 @@ internal sealed class NodeGauges : IDisposable
         ClusterGauges(
             "drcm_check_good",
             "",
-            "1: the check is good on the node. Nodes that are down are left out.",
+            "1: the check is good on the node. Nodes that are down, and checks with expect=one, are left out.",
             Checks
         );
         ClusterGauges("drcm_maintenance", "", "1: nothing is started, moved or stopped.", f =>
@@ -194,12 +194,18 @@ internal sealed class NodeGauges : IDisposable
             .Definition.Nodes.Where(n => n.IsActive)
             .Select(n => Of(f.Seen.State.Nodes.TryGetValue(n.Id, out var node) ? value(node) : 0, "node", n.Id.Value));
 
+    private static bool FollowsRole(NodeFigures f, SlotState slot) =>
+        Topology.Of(f.Definition) is var topology
+        && topology.SlotOf(slot.Id) is { } known
+        && !topology.RolesOf(known.Unit).IsEmpty;
+
     private static IEnumerable<Measurement<double>> Checks(NodeFigures f) =>
         f.Definition.Checks.IsEmpty
             ? []
             : from node in f.Seen.State.Nodes.Values
             where node.Status == NodeStatus.Up
             from check in Topology.Of(f.Definition).ChecksOn(node.Id)
+            where !check.IsRole
             select Of(
                 Bit(!node.Unfit.ContainsKey(check.Name)),
                 Label("node", node.Id.Value),
@@ -271,8 +277,8 @@ internal sealed class NodeGauges : IDisposable
         SlotGauges(
             meter,
             "drcm_slot_at_home",
-            "1: the slot is owned by its home node. One that an operator has stopped is left out.",
-            f => Slots(f, s => Bit(s.Owner == s.Id.Home), AvailabilityGauges.IsToRun)
+            "1: the slot is owned by its home node, or follows a role. One that an operator has stopped is left out.",
+            f => Slots(f, s => Bit(s.Owner == s.Id.Home || FollowsRole(f, s)), AvailabilityGauges.IsToRun)
         );
         SlotGauges(meter, "drcm_slot_failures", "Failures that count against the nodes of the slot now.", f =>
             Slots(f, s => s.Failures.Values.Sum())

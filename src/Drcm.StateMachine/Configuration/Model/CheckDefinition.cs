@@ -33,6 +33,9 @@ public sealed record CheckDefinition
     /// <summary>How many checks this one counts for (<c>weight</c>).</summary>
     public int Weight { get; init; }
 
+    /// <summary>The check is meant to pass on one node, which another program has elected (<c>expect=one</c>).</summary>
+    public bool IsRole { get; init; }
+
     /// <summary>The name in commands and messages, and in <c>with</c>.</summary>
     public string Name => NameOf(Nickname);
 

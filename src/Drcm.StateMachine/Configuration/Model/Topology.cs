@@ -143,6 +143,13 @@ public sealed class Topology
                     .Select(c => Checks[c]),
             ];
 
+    /// <summary>Nicknames of the unit's checks with <c>expect=one</c>.</summary>
+    public ImmutableArray<string> RolesOf(Unit unit) => unit.Checks.RemoveAll(check => !Checks[check].IsRole);
+
+    /// <summary>Whether the name, as <c>check:primary</c>, is that of a check with <c>expect=one</c>.</summary>
+    public bool IsRole(string name) =>
+        CheckDefinition.NicknameIn(name) is { } nickname && Checks.GetValueOrDefault(nickname) is { IsRole: true };
+
     /// <summary>True if the resource has to stop before an exclusive one can be released. Addresses and crontabs never
     /// wait.</summary>
     public bool UsesExclusive(ResourceId resource) =>

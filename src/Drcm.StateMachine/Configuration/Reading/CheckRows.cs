@@ -72,6 +72,27 @@ internal sealed class CheckRows(DiagnosticBag bag)
             );
     }
 
+    /// <summary>Reports resources that would follow a role, although their data decide where they may run, or they are
+    /// meant to run on several nodes.</summary>
+    public void ReportUnfitForRoles(ClusterDefinition definition)
+    {
+        if (bag.HasFatal || !_rows.Exists(row => row.Check.IsRole))
+            return;
+        var topology = Topology.Of(definition);
+        var unfit =
+            from slot in topology.InOrder
+            where slot.Id.Resource.Kind is not (ResourceKind.Ip or ResourceKind.Application or ResourceKind.Cron)
+            from role in topology.RolesOf(slot.Unit)
+            select (slot.Id.Resource, Role: role);
+        foreach (var (resource, role) in unfit.Distinct())
+            bag.Error(
+                _rows.Find(row => row.Check.Nickname == role).At,
+                $"{resource} would follow check:{role}, but only addresses, applications and crontabs can follow a "
+                    + "check with expect=one",
+                $"take {resource} out of its group, or check:{role} out of its with"
+            );
+    }
+
     /// <summary>Something that is no key of a check follows its target after a comma, without a blank.</summary>
     private static bool IsCutByComma(ImmutableArray<CmToken> values) =>
         values is [_, var target, var next, ..]

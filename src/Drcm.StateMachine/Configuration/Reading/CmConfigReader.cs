@@ -63,6 +63,7 @@ public static class CmConfigReader
         CatchUpCheck.Check(resources, local, sorted.Resources, bag);
         definition = definition with { Replications = new ReplicationRows(definition, bag).Read(sorted.Replications) };
         CheckDefinitionAsWhole(definition, sorted, options, sections, bag);
+        checks.ReportUnfitForRoles(definition);
         return new CmConfigFile
         {
             Definition = bag.HasFatal ? null : definition,

@@ -122,6 +122,7 @@ public static class FeatureTable
         .. Keys(KeyTable.Server, ClusterKeys.All, d => [d]),
         .. Keys(KeyTable.Node, NodeKeys.All, d => d.Nodes),
         .. Keys(KeyTable.Options, OptionKeys.All, d => d.Resources),
+        .. Keys(KeyTable.Checks, CheckKeys.All, d => d.Checks),
         .. Keys(KeyTable.Replication, ReplicationKeys.All, d => d.Replications),
         .. Keys(KeyTable.Alerts, AlertKeys.All, d => d.Alerts),
     ];

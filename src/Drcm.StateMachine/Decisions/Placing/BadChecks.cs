@@ -7,14 +7,17 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// report.</summary>
 internal sealed class BadChecks
 {
+    private readonly Topology _topology;
     private readonly ImmutableSortedDictionary<string, CheckDefinition> _checks;
     private readonly SortedDictionary<(NodeId Node, string Check), string> _bad = [];
     private readonly HashSet<NodeId> _behind = [];
+    private readonly HashSet<NodeId> _unheard = [];
     private readonly ImmutableSortedDictionary<NodeId, NodeState> _nodes;
 
     public BadChecks(ClusterState state, LeaderView view)
     {
-        (_checks, _nodes) = (Topology.Of(state.Definition!).Checks, state.Nodes);
+        _topology = Topology.Of(state.Definition!);
+        (_checks, _nodes) = (_topology.Checks, state.Nodes);
         if (_checks.IsEmpty)
             return;
         foreach (var node in state.Nodes.Values)
@@ -22,6 +25,8 @@ internal sealed class BadChecks
             var heard = CurrentReports.Of(view, node);
             if (heard?.Report.Applied < state.ConfiguredAt)
                 _behind.Add(node.Id);
+            if (heard is null && !view.Reports.IsEmpty)
+                _unheard.Add(node.Id);
             var known = heard is not null
                 ? heard.Report.Unfit.Select(u => (u.What, u.Why))
                 : node.Unfit.Select(u => (What: u.Key, u.Value.Why));
@@ -61,6 +66,24 @@ internal sealed class BadChecks
             !isOtherBad
             || _bad.ContainsKey((other, check))
             || _nodes[node].Unfit.ContainsKey(CheckDefinition.NameOf(check));
+    }
+
+    /// <summary>The role that the slot follows; null: none. The log does not know which results are still unknown, so a
+    /// node counts only with a report about the configuration in force.</summary>
+    public Role? RoleOf(SlotTopology slot)
+    {
+        if (_topology.RolesOf(slot.Unit) is not [_, ..] roles)
+            return null;
+        var known = slot
+            .Candidates.Select(place => _topology.Definition.Nodes[place].Id)
+            .Where(node => _nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up)
+            .Where(node => !_behind.Contains(node) && !_unheard.Contains(node))
+            .ToArray();
+        return new Role(
+            Words.List([.. roles.Select(CheckDefinition.NameOf)]),
+            [.. known.Where(node => !roles.Any(role => _bad.ContainsKey((node, role))))],
+            [.. known.Where(node => roles.Any(role => _bad.GetValueOrDefault((node, role)) is { Length: > 0 }))]
+        );
     }
 
     /// <summary>Whether all checks of the unit are good on the node.</summary>

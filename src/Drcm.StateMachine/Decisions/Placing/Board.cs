@@ -181,6 +181,7 @@ internal sealed class Board
                 _ => null,
             },
             Checks = fitness == Fitness.WorseChecks ? ChecksOf(node, topology) : [],
+            Role = fitness == Fitness.WithoutRole ? RoleOf(topology) : null,
         };
     }
 
@@ -279,6 +280,9 @@ internal sealed class Board
     /// <summary>The checks of the slot, and of what runs together with it, that are not good on the node.</summary>
     public ImmutableArray<BadCheck> ChecksOf(int node, SlotTopology topology) => _checks.On(Id(node), topology.Unit);
 
+    /// <inheritdoc cref="BadChecks.RoleOf"/>
+    public Role? RoleOf(SlotTopology topology) => _checks.RoleOf(topology);
+
     /// <summary>Whether more checks are good on another node that can take everything that runs together with the
     /// slot.</summary>
     private bool HasWorseChecks(int node, SlotTopology topology)
@@ -333,7 +337,10 @@ internal sealed class Board
 
     private Fitness WithoutLinks(int node, SlotTopology topology, SlotState slot)
     {
-        if (_fitness[node] != Fitness.Fit && !(_fitness[node] == Fitness.Standby && IsWayBack(node, topology.Unit)))
+        var role = RoleOf(topology);
+        // The other program may elect a node that stands by, and no other node could serve its clients.
+        var takesInStandby = _fitness[node] == Fitness.Standby && (role is not null || IsWayBack(node, topology.Unit));
+        if (_fitness[node] != Fitness.Fit && !takesInStandby)
             return _fitness[node];
         if (Maintenance.Bars(_state, Id(node), slot))
             return Fitness.Maintained;
@@ -343,14 +350,18 @@ internal sealed class Board
             return Fitness.LeftToOriginal;
         if (Replicas.WhyStale(Id(node), topology, slot) is not null)
             return Fitness.Stale;
-        // A takeover chooses the node with the newest commits, whatever has failed there before. Anywhere else, the
-        // slot would be of no use.
-        if (slot.Failures.IsEmpty || topology.IsOnlyReported || Replicas.IsAhead(Id(node), topology, slot))
-            return Fitness.Fit;
-        return slot.Failures.GetValueOrDefault(Id(node)) >= Math.Max(1, topology.Resource.MigrationThreshold)
-            ? Fitness.Failing
-            : Fitness.Fit;
+        if (HasFailedTooOften(node, topology, slot))
+            return Fitness.Failing;
+        return role?.Allows(Id(node), Has(node, topology.Unit)) == false ? Fitness.WithoutRole : Fitness.Fit;
     }
+
+    /// <summary>A takeover chooses the node with the newest commits, whatever has failed there before. Anywhere else,
+    /// the slot would be of no use.</summary>
+    private bool HasFailedTooOften(int node, SlotTopology topology, SlotState slot) =>
+        !slot.Failures.IsEmpty
+        && !topology.IsOnlyReported
+        && !Replicas.IsAhead(Id(node), topology, slot)
+        && slot.Failures.GetValueOrDefault(Id(node)) >= Math.Max(1, topology.Resource.MigrationThreshold);
 
     /// <summary>Whether a unit that has left a node for its standby has to go back: its start has failed, or no other
     /// node is left.</summary>

@@ -56,4 +56,7 @@ internal enum Fitness
 
     /// <summary>The node's copy of replicated data may lack acknowledged writes.</summary>
     Stale,
+
+    /// <summary>The slot follows a <see cref="Role"/>, and the node is not the one that has it.</summary>
+    WithoutRole,
 }

@@ -25,6 +25,9 @@ internal sealed record Obstacle(
     /// <summary>For <see cref="Fitness.NotPrimary"/> and <see cref="Fitness.Stale"/>.</summary>
     public ReplicaObstacle? Data { get; init; }
 
+    /// <summary>For <see cref="Fitness.WithoutRole"/>.</summary>
+    public Role? Role { get; init; }
+
     public string Rule =>
         Code switch
         {
@@ -40,6 +43,7 @@ internal sealed record Obstacle(
             Fitness.WorseChecks => "check",
             Fitness.NotPrimary => "primary",
             Fitness.Stale => "copy",
+            Fitness.WithoutRole => "role",
             _ => Code.ToString().ToLowerInvariant(),
         };
 
@@ -70,6 +74,7 @@ internal sealed record Obstacle(
             Fitness.Unlinked => LinkFaults.Of(Node, Link!.Value.Name, Link.Value.Fault),
             Fitness.WorseChecks => string.Join(", ", Checks.Select(c => c.On(Node))),
             Fitness.NotPrimary or Fitness.Stale => Data!.Clause,
+            Fitness.WithoutRole => Role!.Against(Node),
             Fitness.LeftToOriginal => $"{Node} leaves {what} to a node that still runs the DataReel Cluster Manager",
             _ => $"{Node} can take it",
         };
@@ -117,6 +122,7 @@ internal sealed record Obstacle(
             Fitness.LacksUsed => $"{Node} runs {Lack!.Id.Resource}",
             Fitness.Unlinked => $"{Link!.Value.Name} of {Node} works again, for 10 s",
             Fitness.NotPrimary or Fitness.Stale => Data!.Remedy,
+            Fitness.WithoutRole => $"only {Node} has the role {Role!.Name}",
             Fitness.WorseChecks =>
                 $"{Words.List([.. Checks.Select(c => c.Name)])} {(Checks.Length == 1 ? "is" : "are")} good on {Node}",
             _ => null,

@@ -87,6 +87,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 : new Placed(null, $"{slot.Id} waits for {former}, which had to release it during the maintenance");
         }
         var anchor = Companions.Anchor(State, topology);
+        if (anchor is null && Board.RoleOf(topology) is { } role)
+            return Following(role, topology, slot);
         if (
             (slot.Stop?.RestartOn ?? Companions.Wanted(State, topology.Unit)) is { } wanted
             && (anchor ?? wanted) == wanted
@@ -122,6 +124,12 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 $"{slot.Id} stays stopped: the resources that it runs with are on {there}; " + WhyNobody(topology, slot)
             );
     }
+
+    private Placed Following(Role role, SlotTopology topology, SlotState slot) =>
+        role.Holder is not { } holder ? new Placed(null, $"{slot.Id} waits until {role.Awaited}")
+        : IsFit(topology, slot, holder)
+            ? new Placed(holder, $"{slot.Id} goes to {holder}, which has the role {role.Name}")
+        : new Placed(null, WhyNobody(topology, slot));
 
     /// <summary>Why a unit should leave its node, even if no other node can take it; null: there is no
     /// reason.</summary>

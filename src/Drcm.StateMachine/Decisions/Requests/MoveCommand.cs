@@ -162,7 +162,11 @@ internal static class MoveCommand
         if (board.DiskOf(target) == DiskPace.Hanging)
             return new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {board.DiskClause(target)}");
         return board.Why(candidate, topology, slot) is { Data: not { IsAcceptable: true } } obstacle
-            ? new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {obstacle.Clause(slot.Id)}")
+            ? new(
+                RefusalCode.CannotRun,
+                $"{slot.Id} cannot move to {target}: {obstacle.Clause(slot.Id)}"
+                    + (obstacle.Role is null ? "" : $"; {Role.ChangeFirst}")
+            )
             : null;
     }
 }

@@ -111,6 +111,17 @@ internal static class Standbys
                 new(null, [.. WorseChecks(placement.Board, departure.Running, target)]),
             ],
             { IsMaintained: true } => [],
+            { Running: var running } when placement.Board.RoleOf(running.Slots[0]) is { } role =>
+            [
+                new(null, [departure.Staying!])
+                {
+                    Unforced = new(
+                        RefusalCode.CannotRun,
+                        $"{running.Owner} has the role {role.Name}, so {Words.List(running.Names)} cannot move; "
+                            + $"{Role.ChangeFirst}. To stand by all the same: {typed} --force"
+                    ),
+                },
+            ],
             _ => [new(null, [departure.Staying!])],
         };
 

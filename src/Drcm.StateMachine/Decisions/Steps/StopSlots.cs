@@ -130,6 +130,8 @@ internal static class StopSlots
             return new(CauseCode.Group, owner, other.Owner, topology.Group.Name);
         if (board.Replicas.WhyStop(topology, slot) is { } ofData)
             return ofData;
+        if (board.RoleOf(topology) is { } role && !role.Allows(owner, isOwner: true))
+            return new(CauseCode.Role, owner, role.Holder, role.Name);
         return board.Of(candidate, topology, slot) switch
         {
             Fitness.Inactive => new(CauseCode.Inactive, owner),

@@ -191,8 +191,8 @@ internal sealed class WhatWouldMove(
     {
         if (node == wanted)
             return "; it goes there, where an operator wants it";
-        // The primary of a database stays where it is.
-        if (node != slot.Id.Home || !topology.Unit.Databases.IsEmpty)
+        // The primary of a database stays where it is, and so does a role.
+        if (node != slot.Id.Home || !topology.Unit.Databases.IsEmpty || board.RoleOf(topology) is not null)
             return "";
         if (wanted is { } target)
             return $"; it does not fail back: an operator wants it on {target}";

@@ -152,15 +152,23 @@ public sealed class Forecast
 
     private Decision Obey(Command command)
     {
+        var checks = State.Definition?.Checks ?? [];
         var decision = _leader.Ask(_now, Completion.Of(command, State, _leader.View(_now, Reports())));
         if (command is Configure)
             FollowRows();
         if (decision.Events.IsEmpty)
             return decision;
+        // A new check is assumed to be good, but nobody knows which node has a new role.
+        UnfitReport[] unknown =
+        [
+            .. from role in State.Definition?.Checks ?? []
+            where role.IsRole && !checks.Any(check => check.Nickname == role.Nickname)
+            select new UnfitReport(role.Name, ""),
+        ];
         foreach (var (node, heard) in _reports.ToArray())
         {
             var report = Replication.Predictions.Aggregate(heard.Report, (r, kind) => kind.After(command, r));
-            _reports[node] = heard with { Report = report };
+            _reports[node] = heard with { Report = report with { Unfit = [.. report.Unfit, .. unknown] } };
         }
         return decision;
     }

@@ -33,7 +33,10 @@ public static class PredictedView
         definition = DefinitionText.Read(text, out _) ?? definition;
         var reports = definition
             .Nodes.Where(n => n.IsActive)
-            .Select(n => new HeardReport(WithFirstCopies(FirstReport(n.Id), definition), IsFresh: true))
+            .Select(n => new HeardReport(
+                WithRolesAtHome(WithFirstCopies(FirstReport(n.Id), definition), definition),
+                IsFresh: true
+            ))
             .ToArray();
         var view = Of(first, reports);
         var leader = new ForecastLeader(first, view);
@@ -108,6 +111,19 @@ public static class PredictedView
 
     private static NodeReport WithFirstCopies(NodeReport report, ClusterDefinition definition) =>
         Replication.Predictions.Aggregate(report, (before, kind) => kind.WithFirstCopies(before, definition));
+
+    /// <summary>Each role is on the home node of the first slot that follows it.</summary>
+    private static NodeReport WithRolesAtHome(NodeReport report, ClusterDefinition definition)
+    {
+        var topology = Topology.Of(definition);
+        var elsewhere =
+            from slot in topology.InOrder
+            from role in topology.RolesOf(slot.Unit)
+            group slot.Id.Home by role into homes
+            where homes.First() != report.Node
+            select new UnfitReport(CheckDefinition.NameOf(homes.Key), $"{homes.First()} is assumed to have the role");
+        return report with { Unfit = [.. report.Unfit, .. elsewhere] };
+    }
 
     private static NodeReport WithKnownCopies(NodeReport report, ClusterState state) =>
         Replication.Predictions.Aggregate(report, (before, kind) => kind.WithKnownCopies(before, state));

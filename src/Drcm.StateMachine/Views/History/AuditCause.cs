@@ -79,7 +79,7 @@ public static class AuditCauses
             CauseCode.Standby or CauseCode.Maintenance => AuditCause.Standby,
             CauseCode.Trouble => AuditCause.Trouble,
             CauseCode.Link => AuditCause.Link,
-            CauseCode.Check => AuditCause.Check,
+            CauseCode.Check or CauseCode.Role => AuditCause.Check,
             CauseCode.Primary => AuditCause.Primary,
             CauseCode.Shutdown => AuditCause.Shutdown,
             CauseCode.Failback or CauseCode.DelayedFailback => AuditCause.Failback,

@@ -26,8 +26,11 @@ public sealed record LastHomeLine(string Slot, string Node, ImmutableArray<strin
             .Candidates.Where(c => board.Id(c) != owner && board.Defined(c) is { IsActive: true, IsWitness: false })
             .ToArray();
 
-        // Whether another node may become the primary of a database is a question of its data.
-        var hasBackup = others.Any(c => board.Why(c, topology, slot) is null or { Code: Fitness.NotPrimary });
+        // Whether another node may become the primary of a database is a question of its data. A role is up to
+        // the program that elects it.
+        var hasBackup = others.Any(c =>
+            board.Why(c, topology, slot) is null or { Code: Fitness.NotPrimary or Fitness.WithoutRole }
+        );
         if (hasBackup || others.Length == 0)
             return null;
         var why = others.Select(c => board.Why(c, topology, slot)!.Clause("it"));

@@ -95,10 +95,22 @@ public sealed record SlotLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AvoidedPrimary { get; init; }
 
+    /// <summary>The role that the slot follows; null if it has no check with <c>expect=one</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RoleLine? Role { get; init; }
+
+    /// <summary>True on the home node, and on any node for a slot that follows a role.</summary>
+    [JsonIgnore]
+    public bool IsAtHome => Owner == Home || (Owner is not null && Role is not null);
+
     /// <summary>True if the configuration wants the slot on a backup node now.</summary>
     [JsonIgnore]
     public bool IsKeptAway => StaysAway || ApartFrom is not null || AvoidedPrimary == Home;
 }
+
+/// <param name="Check">As <c>check:primary</c>.</param>
+/// <param name="Nodes">The nodes on which it passes.</param>
+public sealed record RoleLine(string Check, ImmutableArray<string> Nodes);
 
 public sealed record FailureLine(string Node, int Count)
 {

@@ -42,7 +42,7 @@ public static class StateValues
     public static SlotValue Of(SlotLine slot) =>
         slot switch
         {
-            { IsRunning: true } => slot.Owner == slot.Home ? SlotValue.AtHome : SlotValue.OnBackup,
+            { IsRunning: true } => slot.IsAtHome ? SlotValue.AtHome : SlotValue.OnBackup,
             { Phase: SlotPhase.Free, StoppedWith: not null } => SlotValue.Stopped,
             { Halted: { } halt } => halt.Cause == HaltCause.Failed ? SlotValue.Down : SlotValue.Stopped,
             { Phase: SlotPhase.Assigned or SlotPhase.Revoked, IsFailing: false } => SlotValue.Moving,

@@ -1,3 +1,5 @@
+using Drcm.Simulation.Cluster.Roles;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.Simulation.Cluster.Hosts;
@@ -6,12 +8,24 @@ namespace Drcm.Simulation.Cluster.Hosts;
 internal sealed partial class WorldHost
 {
     private TimeSpan? _wellAt;
+    private bool? _hasRole;
 
     /// <summary>The check was bad at some time.</summary>
     public bool HasAiled { get; private set; }
 
+    /// <summary>The first node has the role until there is an election.</summary>
+    public bool HasRole => _hasRole ?? Id == _world.Definition.Nodes[0].Id;
+
     private ImmutableArray<UnfitReport> Unfit =>
-        _wellAt is null ? [] : [new UnfitReport("check:answers", "it does not answer")];
+        _wellAt is not null ? [new UnfitReport("check:answers", "it does not answer")]
+        : !HasRole && Topology.Of(_world.Definition).IsRole(WorldRole.Check) ? [new(WorldRole.Check, "a replica")]
+        : [];
+
+    public void SetRole(bool hasRole)
+    {
+        _hasRole = hasRole;
+        TellUnfit();
+    }
 
     public void Ail(TimeSpan duration)
     {

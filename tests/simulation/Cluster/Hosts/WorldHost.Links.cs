@@ -1,3 +1,4 @@
+using Drcm.Simulation.Cluster.Roles;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Events;
@@ -18,6 +19,7 @@ internal sealed partial class WorldHost
     /// copy still runs.</summary>
     public bool IsHinderedFrom(ResourceId resource) =>
         (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled))
+        || (_hasRole is not null && WorldRole.IsFollowedBy(resource))
         || Machine.HasLeftover(resource)
         || _disk.WasSlowLately(_world.Now);
 

@@ -13,6 +13,19 @@ internal static class CheckKeys
 
     public static ImmutableArray<ConfigKey<CheckDefinition>> All { get; } =
     [
+        new ConfigKey<CheckDefinition, bool>("expect", FeatureLevel.Sixth)
+        {
+            Type = KeyTypes.Word(("all", false), ("one", true)),
+            Default = false,
+            LeftOut = "all",
+            Get = c => c.IsRole,
+            Set = (c, value) => c with { IsRole = value },
+            Meaning =
+                "On how many nodes the check is meant to pass. With one, it finds a role that another program elects, "
+                + "and the resource runs only on the node that has it.",
+            Example = "expect=all",
+            Change = KeyChange.AtOnce,
+        },
         Key(
             "check_interval",
             Between,
@@ -34,7 +47,7 @@ internal static class CheckKeys
         Key(
             "rise",
             KeyTypes.Number("runs", 1, CountMax),
-            2,
+            new KeyDefault<CheckDefinition, int>(c => c.IsRole ? 1 : 2, "2; 1 with expect=one"),
             c => c.Rise,
             (c, value) => c with { Rise = value },
             "Number of consecutive successes that make the check good again."
@@ -72,7 +85,7 @@ internal static class CheckKeys
     private static ConfigKey<CheckDefinition, T> Key<T>(
         string name,
         KeyType<T> type,
-        T otherwise,
+        KeyDefault<CheckDefinition, T> otherwise,
         Func<CheckDefinition, T> get,
         Func<CheckDefinition, T, CheckDefinition> set,
         string meaning
@@ -84,7 +97,7 @@ internal static class CheckKeys
             Get = get,
             Set = set,
             Meaning = meaning,
-            Example = $"{name}={type.Write(otherwise)}",
+            Example = $"{name}={type.Write(otherwise.Of(new() { Nickname = "", Target = "" }))}",
             Change = KeyChange.AtOnce,
         };
 }

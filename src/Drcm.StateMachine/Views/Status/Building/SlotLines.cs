@@ -15,6 +15,7 @@ internal static class SlotLines
             .Of(definition)
             .InOrder.SelectMany(slot => slot.Candidates.Skip(1), (slot, place) => (slot.Id, place))
             .ToLookup(b => b.Id, b => definition.Nodes[b.place].Id.Value);
+        var checks = seen.State.Definition is null ? null : new BadChecks(seen.State, seen.View);
         return
         [
             .. seen.State.Slots.Values.Select(s =>
@@ -26,6 +27,7 @@ internal static class SlotLines
                         LeftTo = seen.Outsiders.LeftTo(s)?.Node.Value,
                         ApartFrom = Apart.AtHome(seen.State, s),
                         AvoidedPrimary = UnfitNode.PrimaryAvoidedBy(seen.State, s.Id.Resource)?.Value,
+                        Role = RoleOf(seen.State, checks, s.Id),
                         StoppedWith = Stops.By(seen.State, s.Id)?.Id.ToString(),
                         Lacks = s.Phase == SlotPhase.Free ? Lacked(seen, definition, s.Id.Resource) : null,
                         MaintainedWith = Maintenance.PartOf(seen.State, s.Id),
@@ -34,6 +36,11 @@ internal static class SlotLines
             ),
         ];
     }
+
+    private static RoleLine? RoleOf(ClusterState state, BadChecks? checks, SlotId id) =>
+        checks is not null && Topology.Of(state.Definition!).SlotOf(id) is { } slot && checks.RoleOf(slot) is { } role
+            ? new(role.Name, [.. role.Holders.Select(node => node.Value)])
+            : null;
 
     /// <summary>In the log, a slot stays started while its owner stops it and starts it again.</summary>
     private static SlotLine Reported(NodeSnapshot seen, SlotState slot, SlotLine line) =>

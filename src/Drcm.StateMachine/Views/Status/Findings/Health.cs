@@ -68,7 +68,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
         var active = status.Nodes.Where(node => node.IsActive).ToList();
         var slots = status.Slots.Where(slot => !slot.IsRetired).ToList();
         var running = slots.Count(slot => slot.IsRunning);
-        var away = slots.Count(slot => slot.IsRunning && slot.Owner != slot.Home);
+        var away = slots.Count(slot => slot is { IsRunning: true, IsAtHome: false });
         var unseen = slots.Count(slot => slot.IsUnconfirmed);
         var why = SiteLink.Broken(status).Any() ? "not visible from this site" : "unconfirmed";
         var word = Of(status).Level switch
@@ -129,6 +129,7 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             .. LossFindings.Of(status),
             .. ReachFindings.OfCopies(status),
             .. ReachFindings.OfLinks(status),
+            .. UnfitFindings.OfRoles(status),
             .. UnfitFindings.Of(status),
             .. ReachFindings.OfDisturbances(status),
             .. ReplicaStatus.All.SelectMany(kind => kind.Findings(status)),

@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
@@ -72,7 +73,13 @@ internal static class SlotFindings
         );
         foreach (var fewer in instances.Of(covered, s => WhyDown(status, s)))
             yield return fewer;
-        if (Grouped(status, s => IsFree(s) && !instances.IsCovered(s)) is { IsEmpty: false } nowhere)
+        var roleless = status.Slots.Where(s => IsFree(s) && s.Role is { Nodes.Length: not 1 }).ToList();
+        foreach (var slots in roleless.GroupBy(s => s.Role!.Check, StringComparer.Ordinal))
+            yield return WithoutRole(status, [.. slots]);
+        if (
+            Grouped(status, s => IsFree(s) && !instances.IsCovered(s) && !roleless.Contains(s)) is
+            { IsEmpty: false } nowhere
+        )
         {
             var off = Lines(status, nowhere).Select(s => MaintenanceOff(status, s)).OfType<string>().FirstOrDefault();
             yield return Several(
@@ -126,6 +133,18 @@ internal static class SlotFindings
         bool IsFree(SlotLine slot) =>
             slot is { Phase: SlotPhase.Free, IsRetired: false, LeftTo: null, StoppedWith: null }
             && !MountFindings.IsOccupied(status, slot);
+    }
+
+    private static Finding WithoutRole(ClusterStatus status, SlotLine[] slots)
+    {
+        var (role, names) = (slots[0].Role!, Grouped(status, slots.Contains));
+        var why = role.Nodes.IsEmpty ? $"no node has the role {role.Check}" : Role.Doubled(role.Check, role.Nodes);
+        var remedy = $"ask the program that elects it; drcm why {Quoted(names[0])} shows the result on each node";
+        return Several(Critical, "not-running", names, $"running nowhere, because {why}", remedy) with
+        {
+            SeeWhy = true,
+            Incidents = slots.Select(s => NotRunning(status, s with { Reason = why }, runsElsewhere: false)),
+        };
     }
 
     private static Finding TriedAgain(
@@ -268,10 +287,7 @@ internal static class SlotFindings
 
     private static ImmutableArray<string> Away(ClusterStatus status, bool staysAway) =>
         Grouped(status, s =>
-            s is { IsRunning: true, ApartFrom: null }
-            && s.StaysAway == staysAway
-            && s.Owner != s.Home
-            && !IsOffPrimary(s)
+            s is { IsRunning: true, IsAtHome: false, ApartFrom: null } && s.StaysAway == staysAway && !IsOffPrimary(s)
         );
 
     private static bool IsOffPrimary(SlotLine slot) =>

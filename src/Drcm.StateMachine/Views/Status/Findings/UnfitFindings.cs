@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
 
@@ -65,6 +66,30 @@ internal static class UnfitFindings
             }
         }
     }
+
+    /// <summary>Slots that run while several nodes have their role. The other program may have a split brain.</summary>
+    public static IEnumerable<Finding> OfRoles(ClusterStatus status) =>
+        from slot in status.Slots
+        where slot is { IsRunning: true, Role.Nodes.Length: > 1 } && status.Cluster.HasQuorum
+        group slot by Role.Doubled(slot.Role!.Check, slot.Role.Nodes) into doubled
+        let names = FindingWords.Grouped(status, doubled.Contains)
+        let stays = $"{FindingWords.Names(names)} {(names.Length == 1 ? "stays" : "stay")} on {doubled.First().Owner}"
+        select new Finding(
+            HealthLevel.Critical,
+            "checks-bad",
+            names,
+            $"{doubled.Key}. {stays}",
+            "end the role on all nodes but one, with the program that elects it"
+        )
+        {
+            Incidents = doubled.Select(slot => new Incident(
+                IncidentKind.ChecksBad,
+                slot.Slot,
+                null,
+                doubled.Key,
+                stays
+            )),
+        };
 
     public static Incident IncidentOf(UnfitLine line) =>
         new(

@@ -116,7 +116,7 @@ internal static class WishFindings
             ? []
             : Grouped(status, slot =>
                 slot is { IsRunning: true, StaysAway: false, ApartFrom: null }
-                && slot.Owner != slot.Home
+                && !slot.IsAtHome
                 && wanted.Contains((slot.Group ?? slot.Slot, slot.Owner))
             );
     }
