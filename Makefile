@@ -40,7 +40,7 @@ ifneq ($(shell cat $(BIN)/.built 2>/dev/null),$(or $(shell packaging/release.sh 
 endif
 endif
 
-SOURCES := src packaging/Publish.proj packaging/Cross.targets Directory.Build.props Directory.Packages.props global.json
+SOURCES := src packaging/Publish.proj packaging/Cross.targets packaging/notices Directory.Build.props Directory.Packages.props global.json
 $(BIN)/.built: $(shell find $(SOURCES) -type f -not -path '*/bin/*' -not -path '*/obj/*')
 	@packaging/needs.sh $(MAKECMDGOALS)
 	@. packaging/target.sh && release=$$(packaging/release.sh '$(VERSION)') && rm -f $@ && \

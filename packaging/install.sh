@@ -16,7 +16,7 @@ beside=0
 # shellcheck source-path=SCRIPTDIR source=target.sh
 . "$root/packaging/target.sh"
 
-for program in drcmd guard/drcmd drcm libe_sqlite3.so; do
+for program in drcmd guard/drcmd drcm libe_sqlite3.so notices components.cdx.json; do
     [[ -e $programs/$program ]] || { echo "install.sh: $programs/$program is missing; run make first" >&2; exit 1; }
 done
 
@@ -102,7 +102,9 @@ generate /usr/share/man/man1/drcm.1.gz on_target "$programs/drcm" manual drcm
 generate /usr/share/man/man5/cm.cfg.5.gz on_target "$programs/drcm" manual cm.cfg
 for page in "$root"/docs/man/*.8; do generate "/usr/share/man/man8/$(basename "$page").gz" cat "$page"; done
 
-put 644 "$root/LICENSE" "$doc/copyright"
+# One file, because images that leave out the documents keep this one.
+generate "$doc/copyright" cat "$root/LICENSE" "$programs/notices"
+put 644 "$programs/components.cdx.json" /usr/share/drcm/components.cdx.json
 while IFS= read -r file; do put 644 "$file" "$doc/${file#"$root/"}"; done < <(find "$root/docs" -name '*.png' -type f | sort)
 # Links lead to where their targets are installed. The sources are not installed, so links to them become text.
 links='s,](\.\./etc/examples/,](../examples/,g; s,](\.\./ops/,](../examples/,g; s,](LICENSE),](copyright),g'

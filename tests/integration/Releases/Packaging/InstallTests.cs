@@ -32,6 +32,7 @@ public sealed class InstallTests : IDisposable
         "/usr/lib/systemd/system/drcm-drbd.service",
         "/usr/lib/systemd/system/drbd@.service.d/drcm.conf",
         "/usr/share/drcm/apparmor/drcm",
+        "/usr/share/drcm/components.cdx.json",
         "/usr/share/drcm/selinux/drcm.cil",
         "/usr/lib/nagios/plugins/check_drcm",
         .. Monitoring("icinga"),
@@ -84,6 +85,10 @@ public sealed class InstallTests : IDisposable
         );
         Assert.All(first, path => Assert.True(File.Exists(On(path)), path));
         Assert.Contains("/usr/share/doc/drcm/docs/images/status.png", first);
+        Assert.Matches(
+            "(?s)Apache License.*Notices of the libraries",
+            await File.ReadAllTextAsync(On("/usr/share/doc/drcm/copyright"), Test)
+        );
         var page = await File.ReadAllTextAsync(On("/usr/share/doc/drcm/docs/configuration.md"), Test);
         Assert.Contains("](../examples/", page, StringComparison.Ordinal);
         Assert.True(File.GetUnixFileMode(On("/usr/lib/drcm")).HasFlag(UnixFileMode.OtherExecute));
@@ -262,6 +267,8 @@ public sealed class InstallTests : IDisposable
         _programs.Make("guard");
         foreach (var program in new[] { "drcm", "drcmd", "guard/drcmd", "libe_sqlite3.so" })
             _programs.Write(program, "#!/bin/sh\necho \"$*\"\n", isProgram: true);
+        _programs.Write("notices", "Notices of the libraries\n");
+        _programs.Write("components.cdx.json", "{}\n");
         // Many administrators have such a umask.
         var result = await RunProgram.ToEndAsync(
             "/bin/sh",

@@ -16,25 +16,9 @@ internal sealed class SourceTree : IDisposable
 
     public SourceTree()
     {
-        foreach (var folder in new[] { "src", "etc", "packaging" })
+        foreach (var folder in new[] { "src", "etc", "packaging/notices" })
             _files.Make($"tree/{folder}");
-        foreach (
-            var name in new[]
-            {
-                ".gitattributes",
-                "Makefile",
-                "packaging/release.sh",
-                "packaging/target.sh",
-                "packaging/version.sh",
-            }
-        )
-        {
-            _files.Write(
-                $"tree/{name}",
-                File.ReadAllText(Path.Combine(RepositoryScripts.Root, name)),
-                isProgram: name.EndsWith(".sh", StringComparison.Ordinal)
-            );
-        }
+        Copy(".gitattributes", "Makefile", "packaging/release.sh", "packaging/target.sh", "packaging/version.sh");
         foreach (
             var name in new[]
             {
@@ -60,6 +44,20 @@ internal sealed class SourceTree : IDisposable
     {
         foreach (var tool in tools)
             Assert.SkipUnless(File.Exists($"/usr/bin/{tool}"), $"{tool} is missing: install it");
+    }
+
+    /// <summary>Adds files of the repository.</summary>
+    public void Copy(params string[] names)
+    {
+        foreach (var name in names)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(this[name])!);
+            _files.Write(
+                $"tree/{name}",
+                File.ReadAllText(Path.Combine(RepositoryScripts.Root, name)),
+                isProgram: name.EndsWith(".sh", StringComparison.Ordinal)
+            );
+        }
     }
 
     public void StandIn(string name, string script)
