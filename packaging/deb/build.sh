@@ -9,6 +9,8 @@ here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 version=$("$here/../version.sh" "$programs")
 # shellcheck source-path=SCRIPTDIR source=../target.sh
 . "$here/../target.sh"
+# shellcheck source-path=SCRIPTDIR source=../owner
+. "$here/../owner"
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
@@ -16,6 +18,7 @@ DRCM_ZSH=/usr/share/zsh/vendor-completions "$here/../install.sh" "$programs" "$s
 mkdir -p "$stage/root/DEBIAN" "$stage/debian" "$stage/root/usr/share/drcm"
 mv "$stage/root/etc" "$stage/root/usr/share/drcm/etc"
 install -m 644 "$here/configuration.sh" "$stage/root/usr/lib/drcm/configuration.sh"
+install -D -m 644 "$here/lintian-overrides" "$stage/root/usr/share/lintian/overrides/drcm"
 
 # The C library that the programs were linked with, or a newer one.
 touch "$stage/debian/control"
@@ -31,6 +34,12 @@ fi
 # In KiB, whatever the blocks of the file system here.
 size=$(find "$stage/root" -path "$stage/root/DEBIAN" -prune -o -type f -printf '%s\n' | awk '{ sum += int(($1 + 1023) / 1024) } END { print sum }')
 sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$ARCH/" -e "s/@NEEDS@/$needs/" -e "s/@SIZE@/$size/" "$here/control" >"$stage/root/DEBIAN/control"
+{
+    [[ -z $SECURITY ]] || printf ' .\n Report vulnerabilities to %s\n' "$SECURITY"
+    # dpkg demands this field.
+    echo "Maintainer: ${MAINTAINER:-drcm <drcm@localhost>}"
+    [[ -z $HOMEPAGE ]] || echo "Homepage: $HOMEPAGE"
+} >>"$stage/root/DEBIAN/control"
 for script in preinst postinst prerm postrm; do
     [[ ! -e $here/$script ]] || install -m 755 "$here/$script" "$stage/root/DEBIAN/$script"
 done

@@ -16,6 +16,7 @@ Version:        %{drcm_version}
 Release:        1
 Summary:        High-availability cluster manager
 License:        Apache-2.0
+%{?homepage:URL: %{homepage}}
 # OpenSSL is found when it is needed.
 Requires:       openssl-libs, iproute
 Recommends:     libnftables.so.1()(64bit), cronie, psmisc
@@ -29,6 +30,7 @@ Provides:       drcm_server = %{version}
 drcm keeps a group of Linux servers available when some of them fail: crontabs, floating IP addresses, services, applications and file systems, each with a home
 node and backup nodes. A daemon on every node keeps the nodes agreed on who runs what, by a log that a majority has stored. It carries on from the DataReel
 Cluster Manager: the same cm.cfg, the same arguments of resource scripts.
+%{?security:Report vulnerabilities to %{security}}
 
 %install
 mkdir -p %{buildroot}
