@@ -7,6 +7,7 @@
 #   make rpm                artifacts/drcm-VERSION-1.ARCH.rpm
 #   make image              artifacts/drcm*.oci.tar: container images of the daemon and of a witness
 #   make repo               artifacts/repo: the packages in artifacts, for apt and dnf (needs apt-utils or dpkg-dev, createrepo-c)
+#   make release            artifacts/release: packages, images, components and checksums for ARCHES (amd64 arm64)
 #   make clean              forgets what was built for packages
 #
 # ARCH=arm64 or ARCH=amd64 builds for that processor. Each goal first names the tools that this host lacks for it.
@@ -18,6 +19,7 @@ unexport VERSION
 DESTDIR ?=
 ARCH    ?=
 export ARCH
+ARCHES  ?= amd64 arm64
 # Programs for another processor have a folder of their own.
 FOREIGN := $(shell ARCH='$(ARCH)'; . packaging/target.sh 2>/dev/null; echo $${CROSS:+-$$ARCH})
 OUT     := $(CURDIR)/artifacts/package$(FOREIGN)/
@@ -29,7 +31,7 @@ export SOURCE_DATE_EPOCH := $(SOURCE_DATE_EPOCH)
 # Matches the number of any commit. A new package replaces that of another commit, so that drcm_*.deb is one file.
 DATED   := *.????????.??????
 
-.PHONY: all needs install_root uninstall_root deb rpm image repo clean
+.PHONY: all needs install_root uninstall_root deb rpm image repo release clean
 all: $(BIN)/.built
 
 # .built has the version of the programs, and another version compiles them again.
@@ -77,6 +79,14 @@ image: deb
 
 repo:
 	packaging/repo.sh $(CURDIR)/artifacts $(CURDIR)/artifacts/repo
+
+# The programs name their commit, so they must have nothing else. One processor after the other: each needs all cores.
+release:
+	@[ ! -e .git ] || { changes=$$(git status --porcelain) && [ -z "$$changes" ]; } || \
+	    { echo "drcm: a release is built from a commit. Commit or remove what git status lists" >&2; exit 1; }
+	@for arch in $(ARCHES); do ARCH=$$arch packaging/needs.sh deb rpm image release || lacks=1; done; [ -z "$$lacks" ]
+	@for arch in $(ARCHES); do $(MAKE) deb rpm image ARCH=$$arch VERSION='$(VERSION)' || exit; done
+	@packaging/collect.sh $(CURDIR)/artifacts $(ARCHES)
 
 clean:
 	rm -rf $(CURDIR)/artifacts/package $(CURDIR)/artifacts/package-*

@@ -63,6 +63,11 @@ for goal; do
     case $goal in
         deb | image) needs dpkg-deb dpkg dpkg; needs dpkg-shlibdeps dpkg-dev dpkg-dev ;;
         rpm) needs rpmbuild rpm rpm-build ;;
+        # The image of the daemon runs the scripts of Debian's packages.
+        release)
+            [ -z "$CROSS" ] || arch-test "$ARCH" >/dev/null 2>&1 ||
+                lacks "an emulator that the kernel starts for $ARCH" "qemu-user-static binfmt-support arch-test" ""
+            ;;
     esac
     [ "$goal" != image ] || needs mmdebstrap mmdebstrap ""
 done

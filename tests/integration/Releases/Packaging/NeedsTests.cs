@@ -16,6 +16,7 @@ public sealed class NeedsTests : IDisposable
         foreach (var tool in basic)
             File.CreateSymbolicLink(_host[tool], $"/usr/bin/{tool}");
         Give("uname", "echo x86_64");
+        Give("git", "");
         Give("dotnet", $"[ \"$1\" = --version ] || {{ : >{_host["compiled"]}; exit 1; }}");
     }
 
@@ -26,6 +27,7 @@ public sealed class NeedsTests : IDisposable
     [InlineData("rpm", "", "dnf install gcc glibc-devel rpm-build\n")]
     [InlineData("image", "", " mmdebstrap\n")]
     [InlineData("all", "arm64", "apt-get install qemu-user gcc-aarch64-linux-gnu libc6-dev-arm64-cross\n")]
+    [InlineData("release", "", " qemu-user-static binfmt-support arch-test\n")]
     [InlineData("deb", "mips", "for amd64 and arm64, not for mips")]
     public async Task Make_OnlyTheSdk_NamesAllThatIsMissingAndCompilesNothing(string goal, string arch, string named)
     {
