@@ -35,10 +35,12 @@ internal sealed record UpgradeGoal(int Version, long After);
 /// <param name="Tasks">Sentences: what is left to the operator afterwards.</param>
 /// <param name="Copy">The copy name of the upgraded data; empty: there are none yet.</param>
 /// <param name="Position">The end of the WAL of the upgraded data.</param>
+/// <param name="Programs">The option <c>programs</c> for the new version; empty: it is not set.</param>
 internal sealed record UpgradeFacts(
     string Cluster,
     string[] Warnings,
     string[] Tasks,
     string Copy = "",
-    long Position = 0
+    long Position = 0,
+    string Programs = ""
 );

@@ -132,6 +132,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             ),
             .. DifferencesFromPrimary(isFollowing: _order is Follow),
             .. ReplicaProblem.IfAny(ProblemEffects.KeepsFormerSettings, _context.Settings.Refused?.Why),
+            .. ReplicaProblem.IfAny(ProblemEffects.KeepsFormerSettings | ProblemEffects.DiffersFromPrimary, Files.Choice?.Problem),
         ];
 
     public ReplicaSettings Settings => _upkeep.SettingsRollout.Report;
@@ -436,6 +437,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         {
             if (endsUpgrade)
                 await _upgrader.UndoAsync();
+            if (Files.Choice is { } programs)
+                await programs.RenewAsync(cancellationToken);
             await RunOrderAndUpkeepAsync(order, cancellationToken);
         }
         finally

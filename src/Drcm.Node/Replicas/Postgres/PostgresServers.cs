@@ -59,7 +59,7 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
     {
         try
         {
-            var files = await new DatabaseSearch().FindAsync(row.Cluster, CancellationToken.None);
+            var files = await new DatabaseSearch(programs: row.Programs).FindAsync(row.Cluster, CancellationToken.None);
             if (Postmaster.Of(files)?.IsOwn(files) == true)
                 await new DatabaseServer(files).StopAtOnceAsync();
         }

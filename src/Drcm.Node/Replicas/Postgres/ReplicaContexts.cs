@@ -32,8 +32,6 @@ internal sealed class ReplicaContexts(
 {
     private const string DirectoryName = "postgres";
 
-    private readonly DatabaseSearch _search = new();
-
     /// <summary>All nodes that were seen in the configuration. A node that has left the configuration keeps the primary
     /// until another one has it.</summary>
     private readonly ConcurrentDictionary<NodeId, NodeDefinition> _seenNodes = [];
@@ -73,19 +71,22 @@ internal sealed class ReplicaContexts(
         var name = row.Id.Nickname;
         var hasJoinConsent = AgreementOf(name).TakeJoin(row.Cluster);
         await new UpgradeStateFile(StateFileOf(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
-        if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
+        var programs = CurrentRow(row).Programs;
+        if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken, programs: programs) is { } missing)
         {
             if (StateFileOf(name).WhyMissing(missing.Name, missing.State) is { } why)
                 throw new DatabaseException(why);
             await missing.CreateAsync(cancellationToken);
         }
-        var files = await _search.FindAsync(row.Cluster, cancellationToken);
+        var files = await new DatabaseSearch(programs: programs).FindAsync(row.Cluster, cancellationToken);
         _dataDirectories[row.Cluster] = files.Data;
         // Kept data may be in use again, as on the way back from a major upgrade.
         Safety.Release(files.Data);
         if (hasJoinConsent && Agreement.NameOf(files) is { } data)
             AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
-        return BuildContext(row, files with { Time = Time });
+        // After a major upgrade, the row names other data and their programs.
+        var choice = new ProgramChoice(files, programs, () => CurrentRow(row) is var now && now.Cluster == row.Cluster ? now.Programs : programs);
+        return BuildContext(row, files with { Time = Time, Choice = choice });
     }
 
     /// <summary>Connects the files of a database with the configuration and the rest of the daemon.</summary>
@@ -161,7 +162,7 @@ internal sealed class ReplicaContexts(
         List<string> folders = [.. definition.Replications.Select(row => row.Directory)];
         foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != database))
         {
-            if (await _search.DataOfAsync(row.Cluster, cancellationToken) is { } data)
+            if (await new DatabaseSearch(programs: row.Programs).DataOfAsync(row.Cluster, cancellationToken) is { } data)
                 folders.Add(data);
         }
         return [.. folders];

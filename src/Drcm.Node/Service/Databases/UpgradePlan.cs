@@ -161,7 +161,7 @@ internal sealed class UpgradePlan : IJobPlan
     }
 
     private string NewFile() =>
-        UpgradedFile.Of(_job.Configuration, _job.State, _row, Cluster)
+        UpgradedFile.Of(_job.Configuration, _job.State, _row, Cluster, _facts[_primary].Programs)
         ?? throw NotYet(
             "cm.cfg of this node is not the configuration in force; apply it, or restore it, and repeat the command"
         );

@@ -50,7 +50,7 @@ internal sealed record DatabaseInspection(
         CancellationToken cancellationToken
     )
     {
-        var files = await new DatabaseSearch().FindAsync(row.Cluster, cancellationToken);
+        var files = await new DatabaseSearch(programs: row.Programs).FindAsync(row.Cluster, cancellationToken);
         if (Postmaster.Of(files) is not { } server)
             throw new DatabaseException($"PostgreSQL {row.Cluster} does not run on {self}; {HowToStart(files)}");
         await using var session = await OpenAsync(server, files, cancellationToken);
@@ -116,6 +116,7 @@ internal sealed record DatabaseInspection(
             [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
         )
         {
+            Programs = row.Programs,
             Minimums = [.. facts[6]!.Split(',')],
             Locales = [.. facts[7]!.Split(',')],
             Access = HostDifferences.NeededAccess(files),

@@ -21,15 +21,15 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
         };
         try
         {
-            if (await EmptyCluster.OfAsync(needs.Cluster, cancellationToken, debian) is { } missing)
+            if (await EmptyCluster.OfAsync(needs.Cluster, cancellationToken, debian, needs.Programs) is { } missing)
             {
-                _ = DatabaseSearch.ProgramsOf(missing.Version);
+                _ = missing.Search.ProgramsOf(missing.Version);
                 return host with
                 {
                     Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? TakenPortProblem(missing) ?? "",
                 };
             }
-            var files = await new DatabaseSearch(debian).FindAsync(needs.Cluster, cancellationToken);
+            var files = await new DatabaseSearch(debian, needs.Programs).FindAsync(needs.Cluster, cancellationToken);
             var (control, hasUserData) = (ControlFile.Of(files), StoredData.HasUserData(files));
             host = host with
             {
@@ -118,10 +118,11 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
             : $"it has PostgreSQL {version}, and {needs.Node} has {needs.Version}; install the same major version, "
                 + "and name it in cm.cfg";
 
-    /// <summary>Beside the programs on Debian and in the packages of PostgreSQL, elsewhere on Red Hat.</summary>
+    /// <summary>Beside the programs on Debian and in the packages of PostgreSQL, elsewhere on Red Hat. A build
+    /// from source may have a subfolder.</summary>
     private static bool HasLibrary(DatabaseFiles files, string library) =>
         library.Contains('/', StringComparison.Ordinal)
-        || new[] { Path.Combine(files.Programs, "../lib"), "/usr/lib64/pgsql", "/usr/lib/pgsql" }.Any(d =>
-            File.Exists(Path.Combine(d, $"{library}.so"))
+        || new[] { "../lib", "../lib/postgresql", "/usr/lib64/pgsql", "/usr/lib/pgsql" }.Any(d =>
+            File.Exists(Path.Combine(files.Programs, d, $"{library}.so"))
         );
 }

@@ -139,7 +139,7 @@ internal sealed class InitHandler
             var host = await Call.AskAsync(_peers, node.Value, inData, cancellationToken);
             if (own.Tablespaces.Length == 0 || host.IsReplica || host.Problem.Length > 0)
                 return host;
-            var needs = new TablespaceNeeds(own.Needs.Cluster, own.Needs.Bytes, own.Tablespaces);
+            var needs = new TablespaceNeeds(own.Needs.Cluster, own.Needs.Bytes, own.Tablespaces, own.Needs.Programs);
             var problem = await TablespaceCheck.AskAsync(_peers, node.Value, needs, cancellationToken);
             return host with { Problem = problem ?? "" };
         }

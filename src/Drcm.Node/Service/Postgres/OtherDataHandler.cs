@@ -62,7 +62,7 @@ internal sealed class OtherDataHandler
         if (
             RowOf(state, request.Nickname) is not { } row
             || request.Node is not { } node
-            || await AskAsync(node, new(row.Id.Nickname, row.Cluster), cancellationToken) is not { Refuses: true } has
+            || await AskAsync(node, DataQuestion.Of(row), cancellationToken) is not { Refuses: true } has
         )
             return plan;
         var host = new PostgresHost(node, "", has.Directory, has.Bytes, HasUserData: true) { DataName = has.DataName };
@@ -80,7 +80,7 @@ internal sealed class OtherDataHandler
         if (RowOf(state, request.Nickname) is not { } row || request is not { Node: { } node, DataName: { } data })
             return CommandAnswer.Refused(RefusalCode.Invalid, "the request names no database, no node or no data");
         var yes = new Agreed(data, actor.Replace(':', ' '), IsForReinit: request.NextJob == DatabaseJobs.Reinit);
-        var why = await AskAsync(node, new(row.Id.Nickname, row.Cluster, yes), cancellationToken) switch
+        var why = await AskAsync(node, DataQuestion.Of(row) with { Yes = yes }, cancellationToken) switch
         {
             null => $"{node} does not answer",
             { Problem: { } problem } => $"{node}: {problem}",
@@ -113,7 +113,7 @@ internal sealed class OtherDataHandler
         CancellationToken cancellationToken
     )
     {
-        var question = new DataQuestion(row.Id.Nickname, row.Cluster);
+        var question = DataQuestion.Of(row);
         var isUp = state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;
         if (!isUp || await AskAsync(node.Value, question, cancellationToken) is not { } has)
         {
@@ -154,7 +154,7 @@ internal sealed class OtherDataHandler
     {
         try
         {
-            var files = await new DatabaseSearch().FindAsync(question.Cluster, cancellationToken);
+            var files = await new DatabaseSearch(programs: question.Programs).FindAsync(question.Cluster, cancellationToken);
             var (name, control) = (Agreement.NameOf(files) ?? "", ControlFile.Of(files));
             if (question.Yes is { } yes && yes.Data == name)
                 _agreementOf(question.Database).Store(yes);
@@ -176,7 +176,10 @@ internal sealed class OtherDataHandler
 
 /// <param name="Cluster">As the row of cm.cfg has it.</param>
 /// <param name="Yes">Null: nothing changes.</param>
-internal sealed record DataQuestion(string Database, string Cluster, Agreed? Yes = null);
+internal sealed record DataQuestion(string Database, string Cluster, Agreed? Yes = null, string Programs = "")
+{
+    public static DataQuestion Of(PostgresDefinition row) => new(row.Id.Nickname, row.Cluster, Programs: row.Programs);
+}
 
 /// <param name="DataName">See <see cref="PostgresHost.DataName"/>.</param>
 /// <param name="MayBeCopy">The data are a copy of a primary with the same <paramref name="Identifier"/>.</param>

@@ -31,8 +31,8 @@ internal static class TablespaceCheck
     {
         try
         {
-            var files = await EmptyCluster.OfAsync(needs.Cluster, cancellationToken) is null
-                ? await new DatabaseSearch().FindAsync(needs.Cluster, cancellationToken)
+            var files = await EmptyCluster.OfAsync(needs.Cluster, cancellationToken, programs: needs.Programs) is null
+                ? await new DatabaseSearch(programs: needs.Programs).FindAsync(needs.Cluster, cancellationToken)
                 : null;
             return Tablespace.WhyNotCopied(needs.Tablespaces, files, needs.Bytes);
         }
@@ -45,7 +45,7 @@ internal static class TablespaceCheck
 
 /// <param name="Cluster">As the row of cm.cfg has it.</param>
 /// <param name="Bytes">Size of all databases, with their tablespaces.</param>
-internal sealed record TablespaceNeeds(string Cluster, long Bytes, Tablespace[] Tablespaces);
+internal sealed record TablespaceNeeds(string Cluster, long Bytes, Tablespace[] Tablespaces, string Programs = "");
 
 internal sealed record TablespaceAnswer(string? Problem);
 

@@ -11,14 +11,14 @@ namespace Drcm.StateMachine.Decisions.Databases;
 /// <summary>The point of no return of a major upgrade: one event has the new row and the new history.</summary>
 public static class UpgradeDatabase
 {
-    /// <summary>Whether the text is the configuration in force, with that cluster in the row of the database.</summary>
+    /// <summary>Whether the text is the configuration in force, with that cluster and programs for the database.</summary>
     /// <param name="canonical">See <see cref="CanonicalText"/>.</param>
-    public static bool HasOnlyNewRow(ClusterState state, string database, string cluster, string canonical)
+    public static bool HasOnlyNewRow(ClusterState state, string database, string cluster, string programs, string canonical)
     {
         var (definition, row) = (state.Definition!, RowIn(state.Definition!, database));
         if (row is null || row.Cluster == cluster)
             return false;
-        var rows = definition.Resources.Replace(row, row with { Cluster = cluster });
+        var rows = definition.Resources.Replace(row, row with { Cluster = cluster, Programs = programs });
         return CanonicalText.AreOfSameFile(CanonicalText.Render(definition with { Resources = rows }), canonical);
     }
 
@@ -38,7 +38,7 @@ public static class UpgradeDatabase
         if (DatabaseRecords.WhyOutdated(state, copy) is { } outdated)
             return outdated;
         var row = DefinitionText.Read(text, out _) is { } next ? RowIn(next, copy.Database) : null;
-        if (row is null || !HasOnlyNewRow(state, copy.Database, row.Cluster, text))
+        if (row is null || !HasOnlyNewRow(state, copy.Database, row.Cluster, row.Programs, text))
             return "another cm.cfg was applied meanwhile; repeat the command";
         var slot = Topology.Of(state.Definition!).Databases.First(s => s.Id.Resource == row.Id);
         var view = DatabaseViews.Of(state, command.View, slot);

@@ -239,6 +239,21 @@ public sealed class MajorUpgradeStories
         await shop.NoRowIsLostAsync();
     }
 
+    [Fact]
+    public async Task Upgrade_ProgramsOfAVendor_TheOptionGetsTheNewVersion()
+    {
+        await using var shop = await BeginAsync(
+            site: $"ln -s {PostgresProgram.Directory} /run/pg{Former}; ln -s {Newer}/bin /run/pg{Version}",
+            options: $"programs=/run/pg{Former}"
+        );
+
+        await ShopCluster.RunAsync(shop[2], $"{Upgrade} --yes");
+
+        await AllRunAsync(shop, Version);
+        await UntilAsync(shop[3], $"grep -q programs=/run/pg{Version} /etc/drcm/cm.cfg");
+        await shop.NoRowIsLostAsync();
+    }
+
     /// <summary>The steps of the manual.</summary>
     private static async Task GoBackAsync(ShopCluster shop, HostDaemon replica)
     {

@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
+using Drcm.StateMachine.Configuration.Syntax;
 using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.HostChecks;
@@ -50,6 +51,41 @@ public sealed class PostgresCheckTests
             .Where(d => d.What.Contains("postgres:shop", StringComparison.Ordinal));
 
         Assert.Equal(expected, string.Concat(found.Select(d => $"{d.Severity} in line {d.Line}: {d.What}")));
+    }
+
+    [Theory]
+    [InlineData("/opt/whole/", "")]
+    [InlineData("/opt/part", "the folder /opt/part in programs of postgres:shop lacks pg_basebackup, pg_rewind")]
+    [InlineData("opt/whole", "programs of postgres:shop is no absolute path")]
+    public void Check_ProgramsOfAVendor_LooksOnlyThere(string programs, string expected)
+    {
+        const int mode = 0b111_101_101;
+        string[] names = ["postgres", "pg_ctl", "initdb", "pg_basebackup", "pg_rewind"];
+        var host = names
+            .Select(name => $"/opt/whole/{name}")
+            .Concat(names[..3].Select(name => $"/opt/part/{name}"))
+            .Append("/etc/postgresql/16/main/postgresql.conf")
+            .Aggregate(FakeHost.Complete(), (with, path) => with.With(path, mode));
+        var file = CmConfigReader.Read(
+            $"""
+            [CM_SERVER]
+            [CM_POSTGRES]
+            shop, 16/main
+            [CM_OPTIONS]
+            postgres:shop, programs={programs}
+            {Node("home", 1)}
+            node_postgres = shop
+            {Node("backup", 2)}
+            node_backup_postgres = home:shop
+            {Node("other", 3)}
+            """
+        );
+
+        var found = file
+            .Diagnostics.Concat(HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("home"), host))
+            .Where(d => d.Severity == Severity.Error && d.What.Contains("postgres:shop", StringComparison.Ordinal));
+
+        Assert.Equal(expected, found.FirstOrDefault()?.What ?? "");
     }
 
     [Theory]

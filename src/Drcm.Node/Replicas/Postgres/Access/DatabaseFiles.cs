@@ -24,6 +24,15 @@ internal sealed record DatabaseFiles(
     /// <summary>The subfolder with those files.</summary>
     public const string SavedName = "saved";
 
+    public string Programs
+    {
+        get => Choice?.Folder ?? field;
+        init;
+    } = Programs;
+
+    /// <summary>Overrides <see cref="Programs"/> as cm.cfg changes; null: the folder is fixed.</summary>
+    public ProgramChoice? Choice { get; init; }
+
     /// <summary>drcm's settings file, which PostgreSQL reads as its <c>config_file</c>.</summary>
     public string OwnSettings => Path.Combine(Data, "drcm.conf");
 

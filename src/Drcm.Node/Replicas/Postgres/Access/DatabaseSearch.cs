@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Files;
+using Drcm.Node.Host.Scripts.Native;
 using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
@@ -6,7 +7,8 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <summary>Finds a PostgreSQL cluster by its name in Debian's layout (<c>17/main</c>) or by its data directory. cm.cfg
 /// gives only that name; drcm needs the paths, version, owner and port to run the server.</summary>
 /// <param name="debian">The directory with the settings of Debian's clusters.</param>
-internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
+/// <param name="programs">The option of that name; empty: the programs are those of the distribution.</param>
+internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian, string programs = "")
 {
     public const string Debian = "/etc/postgresql";
 
@@ -15,6 +17,8 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
 
     /// <summary>How many major versions the search tries. PostgreSQL has a new one each year.</summary>
     private const int VersionsMax = 50;
+
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="cluster">Name or data directory, as in cm.cfg.</param>
     /// <exception cref="DatabaseException">There is no such cluster, or this node cannot run it.</exception>
@@ -27,6 +31,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
                 $"{cluster.TrimEnd('/')}.log"
             )
             : await FindDebianClusterAsync(cluster, cancellationToken);
+        _ = await ProgramsForAsync(files, cancellationToken);
         // An interrupted pg_rewind leaves the settings in the data directory empty, or as those of the primary.
         var saved = $"{files.Data}.{DatabaseFiles.SavedEnding}/{DatabaseFiles.SavedName}";
         var savedSettings = Path.Combine(saved, "postgresql.conf");
@@ -69,7 +74,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         return InspectDataDirectory(data, settings, $"/var/log/postgresql/postgresql-{version}-{name}.log");
     }
 
-    private static DatabaseFiles InspectDataDirectory(string data, string settings, string log)
+    private DatabaseFiles InspectDataDirectory(string data, string settings, string log)
     {
         var version = FileFacts.Of(Path.Combine(data, "PG_VERSION")) is null
             ? ""
@@ -96,33 +101,80 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, owner, log);
     }
 
-    /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of
-    /// PostgreSQL, or the newest one that is installed.</summary>
+    /// <summary>The version for a data directory that is still empty: that of the programs which cm.cfg names, the one
+    /// in its path, as in the packages of PostgreSQL, or the newest one that is installed.</summary>
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
-    public static async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
+    public async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
     {
+        if (programs.Length > 0)
+            return await NamedVersionAsync(DefaultOwner(), cancellationToken);
         if (
             directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion)
             is > 0
                 and var versionInPath
         )
             return versionInPath;
-        var newestInstalled = Enumerable
-            .Range(OldestVersion, VersionsMax)
-            .LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
-        if (newestInstalled > 0)
-            return newestInstalled;
-        // postgres (PostgreSQL) 15.18
-        var words = (
-            await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)
-        ).Split(' ', '.');
-        return words.Select(w => int.TryParse(w, out var v) ? v : 0).FirstOrDefault(v => v > 0);
+        return NewestInstalled()
+            ?? VersionIn(await DatabasePrograms.RunHereAsync(["postgres", "-V"], VersionTimeout, cancellationToken));
+    }
+
+    /// <summary>The account that gets new data.</summary>
+    /// <exception cref="DatabaseException">It does not exist.</exception>
+    public static Account DefaultOwner() =>
+        Accounts.TryFindUser("postgres", out var owner)
+            ? owner
+            : throw new DatabaseException("there is no account postgres; install the server package of PostgreSQL");
+
+    /// <summary>The folder of the programs for these data.</summary>
+    /// <exception cref="DatabaseException">They are missing, or have another major version.</exception>
+    public async Task<string> ProgramsForAsync(DatabaseFiles files, CancellationToken cancellationToken)
+    {
+        var version = programs.Length > 0 ? await NamedVersionAsync(files.Owner, cancellationToken) : files.Version;
+        return version == files.Version
+            ? ProgramsOf(version)
+            : throw new DatabaseException(
+                $"{files.Data} needs PostgreSQL {files.Version}, and {programs} has PostgreSQL {version}; "
+                    + "correct programs in cm.cfg"
+            );
     }
 
     /// <exception cref="DatabaseException">That version is not installed.</exception>
-    public static string ProgramsOf(int version) =>
-        PostgresCheck.ProgramPlaces($"{version}").FirstOrDefault(HasPrograms)
-        ?? throw new DatabaseException($"the programs of PostgreSQL {version} are missing; install its server package");
+    public string ProgramsOf(int version) =>
+        programs.Length > 0
+            ? Named()
+            : PostgresCheck.ProgramPlaces($"{version}").FirstOrDefault(HasPrograms)
+                ?? throw new DatabaseException(
+                    NewestInstalled() is { } other
+                        ? $"PostgreSQL {version} is needed, and this host has PostgreSQL {other}; "
+                            + $"install the server package of {version}"
+                        : $"the programs of PostgreSQL {version} are missing; install its server package"
+                );
+
+    private string Named() =>
+        HasPrograms(programs)
+            ? Path.TrimEndingDirectorySeparator(programs)
+            : throw new DatabaseException($"{programs} has no PostgreSQL; install it, or correct programs in cm.cfg");
+
+    /// <summary>Root does not run these programs, because they may belong to the account.</summary>
+    private async Task<int> NamedVersionAsync(Account owner, CancellationToken cancellationToken)
+    {
+        var build = new DatabasePrograms(new DatabaseFiles("", "", Named(), 0, owner, ""));
+        return VersionIn(await build.RunAsync("postgres", ["-V"], VersionTimeout, cancellationToken));
+    }
+
+    /// <param name="said">Such as <c>postgres (PostgreSQL) 15.18</c> or <c>18beta1</c>, after any warnings.</param>
+    private static int VersionIn(string said) =>
+        said.TrimEnd()
+            .Split('\n')[^1]
+            .Split(' ')
+            .Select(word => int.TryParse(string.Concat(word.TakeWhile(char.IsAsciiDigit)), out var v) ? v : 0)
+            .FirstOrDefault(v => v > 0);
+
+    private static int? NewestInstalled() =>
+        Enumerable
+            .Range(OldestVersion, VersionsMax)
+            .Select(v => (int?)v)
+            .LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
 
     private static bool HasPrograms(string place) => File.Exists(Path.Combine(place, "postgres"));
 }

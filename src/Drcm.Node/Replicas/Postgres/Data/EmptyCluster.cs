@@ -12,8 +12,6 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="Data">Its data directory; empty: Debian chooses one.</param>
 internal sealed record EmptyCluster(string Cluster, int Version, string Data)
 {
-    private const string AccountName = "postgres";
-
     /// <summary>Debian's default folder for the data of its clusters.</summary>
     private const string DebianData = "/var/lib/postgresql/";
 
@@ -23,6 +21,9 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     /// does not create that folder or give it to the account, which could have named any path.</summary>
     private bool IsChosenByAccount { get; init; }
 
+    /// <summary>Finds the programs.</summary>
+    public required DatabaseSearch Search { get; init; }
+
     /// <summary>What is missing, for messages.</summary>
     public string Name => Data.Length > 0 ? Data : $"the PostgreSQL cluster {Cluster}";
 
@@ -30,37 +31,39 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     public string State => Data.Length > 0 ? "is empty" : "does not exist";
 
     /// <param name="debian">Settings of the clusters of Debian.</param>
+    /// <param name="programs">The option of that name.</param>
     /// <returns>Null: the cluster has data.</returns>
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
     public static async Task<EmptyCluster?> OfAsync(
         string cluster,
         CancellationToken cancellationToken,
-        string debian = DatabaseSearch.Debian
+        string debian = DatabaseSearch.Debian,
+        string programs = ""
     )
     {
+        var search = new DatabaseSearch(debian, programs);
         if (Path.IsPathRooted(cluster))
             return IsEmpty(cluster)
-                ? new EmptyCluster(cluster, await DatabaseSearch.VersionForAsync(cluster, cancellationToken), cluster)
+                ? new EmptyCluster(cluster, await search.VersionForAsync(cluster, cancellationToken), cluster) { Search = search }
                 : null;
         var version = int.TryParse(cluster.Split('/')[0], out var major) ? major : 0;
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
         if (!File.Exists(settings))
-            return new EmptyCluster(cluster, version, "");
+            return new EmptyCluster(cluster, version, "") { Search = search };
         var data = await DatabasePrograms.ReadSettingAsync(
-            DatabaseSearch.ProgramsOf(version),
+            search.ProgramsOf(version),
             settings,
             "data_directory",
             cancellationToken
         );
         var isChosen = FileFacts.Of(settings)?.User != 0 && data != DebianData + cluster;
-        return IsEmpty(data) ? new EmptyCluster(cluster, version, data) { IsChosenByAccount = isChosen } : null;
+        return IsEmpty(data) ? new EmptyCluster(cluster, version, data) { Search = search, IsChosenByAccount = isChosen } : null;
     }
 
     /// <exception cref="DatabaseException">It cannot be created.</exception>
     public async Task CreateAsync(CancellationToken cancellationToken)
     {
-        if (!Accounts.TryFindUser(AccountName, out var owner))
-            throw new DatabaseException($"there is no account {AccountName}; install the server package of PostgreSQL");
+        var owner = DatabaseSearch.DefaultOwner();
         if (Data.Length == 0)
         {
             await DatabasePrograms.RunHereAsync(
@@ -75,7 +78,7 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
                 $"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory"
             );
         _ = BestEffort.Do(() => MakeFolder(owner), why => throw new DatabaseException(why));
-        var files = new DatabaseFiles(Data, "", DatabaseSearch.ProgramsOf(Version), Version, owner, "");
+        var files = new DatabaseFiles(Data, "", Search.ProgramsOf(Version), Version, owner, "");
         _ = await new DatabasePrograms(files).RunAsync(
             "initdb",
             ["-D", Data, "-A", "peer"],

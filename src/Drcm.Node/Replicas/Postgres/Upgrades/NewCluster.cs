@@ -56,8 +56,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             : (string[])["--no-data-checksums"],
             .. File.GetUnixFileMode(_former.Data).HasFlag(UnixFileMode.GroupRead) ? ["-g"] : (string[])[],
         ];
-        var programs = new DatabasePrograms(_former with { Programs = DatabaseSearch.ProgramsOf(places.Version) });
-        _ = await programs.RunAsync("initdb", arguments, InitdbTimeout, cancellationToken);
+        _ = await places.NewPrograms().RunAsync("initdb", arguments, InitdbTimeout, cancellationToken);
         if (places.IsOfDebian)
             CreateFolderLike(places.Settings, places.FormerSettings);
         _former.Owner.Do(CopyConfiguration);
@@ -157,7 +156,7 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
     /// settings, and that they lead to the new data.</summary>
     private async Task<DatabaseFiles> FindAndVerifyAsync(CancellationToken cancellationToken)
     {
-        var files = await new DatabaseSearch().FindAsync(places.Cluster, cancellationToken);
+        var files = await new DatabaseSearch(programs: places.Programs).FindAsync(places.Cluster, cancellationToken);
         var data = files.Data;
         if (data == FileFacts.RealPath(places.Data))
         {

@@ -104,7 +104,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             context.Slots().Physical.IsEmpty ? null : "Reset each consumer of a physical slot, such as Barman.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
-        return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);
+        return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()], Programs: places.Programs);
     }
 
     /// <param name="said">The output of <c>pgbackrest version</c>.</param>
@@ -214,9 +214,9 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     /// that is searched is the same for all versions.</summary>
     private async Task<string?> WhyNoProgramsAsync(CancellationToken cancellationToken)
     {
-        var program = Path.Combine(DatabaseSearch.ProgramsOf(places.Version), "pg_upgrade");
+        var program = Path.Combine(new DatabaseSearch(programs: places.Programs).ProgramsOf(places.Version), "pg_upgrade");
         var said = File.Exists(program)
-            ? await DatabasePrograms.RunHereAsync([program, "--version"], VersionTimeout, cancellationToken)
+            ? await places.NewPrograms().RunAsync("pg_upgrade", ["--version"], VersionTimeout, cancellationToken)
             : "";
         return said.Contains($") {places.Version}", StringComparison.Ordinal)
             ? null

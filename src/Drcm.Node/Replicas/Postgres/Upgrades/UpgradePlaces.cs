@@ -24,6 +24,29 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
     /// <summary>The folder of <c>postgresql.conf</c>.</summary>
     public string Settings => IsOfDebian ? Path.Combine(DatabaseSearch.Debian, Cluster) : Data;
 
+    /// <summary>The option <c>programs</c> as cm.cfg will have it: its last number that is the former version becomes
+    /// the new one. Empty: the option is not set.</summary>
+    /// <exception cref="DatabaseException">The path has no such number.</exception>
+    public string Programs
+    {
+        get
+        {
+            var (former, number) = (Former.Choice?.Named ?? "", $@"(?<![\d.]){Former.Version}(?![\d.])");
+            var match = Regex.Match(former, number, RegexOptions.RightToLeft, MatchTimeout);
+            return former.Length == 0 ? ""
+                : match.Success ? $"{former[..match.Index]}{Version}{former[(match.Index + match.Length)..]}"
+                : throw new DatabaseException(
+                    $"drcm cannot tell from programs={former} where PostgreSQL {Version} is; use a path with the "
+                        + $"major version, such as a link /opt/postgres/{Former.Version}/bin"
+                );
+        }
+    }
+
+    /// <summary>Runs the programs of the new version.</summary>
+    /// <exception cref="DatabaseException">They are not installed.</exception>
+    public DatabasePrograms NewPrograms() =>
+        new(Former with { Choice = null, Programs = new DatabaseSearch(programs: Programs).ProgramsOf(Version) });
+
     /// <summary>The folder for the sockets and the logs of <c>pg_upgrade</c>.</summary>
     public string Work => WorkOf(Data);
 

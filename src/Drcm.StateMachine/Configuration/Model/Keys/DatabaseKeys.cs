@@ -156,6 +156,15 @@ internal static class DatabaseKeys
             "26",
             level: FeatureLevel.Fifth
         ),
+        Text(
+            "programs",
+            d => d.Programs,
+            (d, value) => d with { Programs = value },
+            "Folder with the programs of another PostgreSQL build. A change applies at the server's next start.",
+            "/opt/vendor/17/bin",
+            HasPrograms,
+            FeatureLevel.Sixth
+        ),
     ];
 
     private static KeyType<SyncMode> SyncWords =>
@@ -215,6 +224,13 @@ internal static class DatabaseKeys
             $"postgres:shop, {name}={example}",
             level: level,
             hasKey: hasKey ?? ((options, r) => IsOfDatabase(options, name, r))
+        );
+
+    private static bool HasPrograms(KeyValues options, ResourceDefinition resource) =>
+        IsOfDatabase(options, "programs", resource)
+        && (
+            options.Find("programs") is not { Text: [not '/', ..] }
+            || WithoutEffect(options, "programs", $"programs of {resource.Id} is no absolute path", "begin it with /")
         );
 
     private static bool HasBackupCommand(KeyValues options, ResourceDefinition resource) =>

@@ -9,6 +9,9 @@ public abstract record DatabaseDefinition : ResourceDefinition
     /// <summary>Where the data are on each node, in the words of the kind.</summary>
     public required string Cluster { get; init; }
 
+    /// <summary>The folder with the server's programs; empty: those of the distribution.</summary>
+    public string Programs { get; init; } = "";
+
     /// <summary>What commits do when too few replicas are left.</summary>
     public SyncMode Sync { get; init; }
 

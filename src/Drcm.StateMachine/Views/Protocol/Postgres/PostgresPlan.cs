@@ -78,6 +78,13 @@ public sealed record PostgresNeeds(
     ImmutableArray<string> Libraries
 )
 {
+    /// <summary>The option of that name; empty: it is not set.</summary>
+    public string Programs
+    {
+        get => field ?? "";
+        init;
+    } = "";
+
     /// <summary>Settings for which a replica needs at least the value of the primary: <c>NAME=VALUE</c>.</summary>
     public ImmutableArray<string> Minimums
     {

@@ -8,6 +8,16 @@ public static class PostgresCheck
     public static ImmutableArray<string> ProgramPlaces(string version) =>
         [$"/usr/lib/postgresql/{version}/bin", $"/usr/pgsql-{version}/bin", "/usr/bin"];
 
+    /// <summary>What a folder in <c>programs</c> must have. Some are needed only after a failover.</summary>
+    private static readonly ImmutableArray<string> Needed =
+    [
+        "postgres",
+        "pg_ctl",
+        "initdb",
+        "pg_basebackup",
+        "pg_rewind",
+    ];
+
     /// <summary>A missing cluster is no error, because a node that copies the data creates it.</summary>
     internal static IEnumerable<Diagnostic> Check(
         ClusterDefinition definition,
@@ -32,6 +42,8 @@ public static class PostgresCheck
                     "put it there on every node, or correct its path"
                 );
             }
+            if (LackingPrograms(row, sources, host) is { } lacking)
+                yield return lacking;
             var at = sources.Of(row.Id, "cluster");
             if (row.Cluster.Split('/') is not [{ Length: > 0 } version, _])
             {
@@ -39,7 +51,7 @@ public static class PostgresCheck
                 if (here.HomeResources.Contains(row.Id) && host.Stat($"{row.Cluster.TrimEnd('/')}/PG_VERSION") is null)
                     yield return Missing(at, row, "correct the data directory");
             }
-            else if (ProgramPlaces(version).All(place => host.Stat($"{place}/postgres") is null))
+            else if (row.Programs.Length == 0 && ProgramPlaces(version).All(p => host.Stat($"{p}/postgres") is null))
             {
                 yield return Diagnostic.Error(
                     at,
@@ -57,6 +69,19 @@ public static class PostgresCheck
             }
         }
     }
+
+    private static Diagnostic? LackingPrograms(PostgresDefinition row, SourceMap sources, IHostFacts host) =>
+        row.Programs.Length > 0
+        && Needed.Where(name => host.Stat($"{row.Programs.TrimEnd('/')}/{name}") is null).ToArray() is [_, ..] lacking
+            ? Diagnostic.Error(
+                sources.Of(row.Id, "programs"),
+                $"the folder {row.Programs} in programs of {row.Id} lacks {string.Join(", ", lacking)}",
+                "install that build on every node, or correct the path"
+            ) with
+            {
+                Prevents = row.Id,
+            }
+            : null;
 
     /// <summary>The node can have the primary without the command.</summary>
     private static IEnumerable<Diagnostic> Command(

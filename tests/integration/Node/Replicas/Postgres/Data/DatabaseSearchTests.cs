@@ -105,6 +105,26 @@ public sealed class DatabaseSearchTests
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", "PostgreSQL 60 is needed, and this host has PostgreSQL ")]
+    [InlineData("/nothing", "/nothing has no PostgreSQL; install it")]
+    [InlineData(null, "needs PostgreSQL 60, and /")]
+    public async Task FindAsync_ProgramsOfAnotherVersion_NamesBothVersions(string? programs, string expected)
+    {
+        Assert.SkipUnless(PostgresProgram.WhyUnavailable.Length == 0, PostgresProgram.WhyUnavailable);
+        using var directory = new TemporaryDirectory();
+        var data = directory.Make("data");
+        GiveAway(directory, data);
+        directory.Write("data/PG_VERSION", "60\n");
+        directory.Write("data/postgresql.conf", "");
+
+        var refused = await Assert.ThrowsAsync<DatabaseException>(() =>
+            new DatabaseSearch(programs: programs ?? PostgresProgram.Directory!).FindAsync(data, None)
+        );
+
+        Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+    }
+
     private static void GiveAway(TemporaryDirectory directory, string data)
     {
         using var model = TestDatabase.NewDirectory();
