@@ -6,6 +6,7 @@ using Drcm.Cli.Migration.Import.Keepalived;
 using Drcm.Cli.Migration.Import.Pacemaker;
 using Drcm.Cli.Migration.Import.Patroni;
 using Drcm.Cli.Migration.Import.Reactor;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 using Drcm.StateMachine.Configuration.Reading;
 using static Drcm.Cli.Migration.Import.Common.SourceFile;
@@ -256,6 +257,18 @@ internal static class ImportCommand
         return equals > 0 ? (argument[..equals], argument[(equals + 1)..]) : (new LinuxHost().Hostname, argument);
     }
 
+    /// <summary>Writes <c>lvs.conf</c> beside the new cm.cfg, unless either would overwrite another file.</summary>
+    private static void WriteBalancer(ImportedCluster cluster, string text, string? output)
+    {
+        var path = Path.Join(Path.GetDirectoryName(output), LoadBalancer.FileName);
+        if (output is not null && !File.Exists(output) && !(File.Exists(path) && Read(path) == text))
+            ConfigFiles.Create(path, text, Secrets.AreIn(text) || text.Contains("password", StringComparison.Ordinal));
+        cluster.Leave(
+            $"{(output is null ? $"{path} is written only with --output" : path)}: install it on every node as "
+                + $"{LoadBalancer.Settings}. Keep the package keepalived, and disable its service"
+        );
+    }
+
     /// <summary>Writes the new cm.cfg to standard output or to <paramref name="output"/>, and the report about it to
     /// standard error.</summary>
     /// <returns>0: nothing is left to do by hand; 2: something is.</returns>
@@ -263,6 +276,8 @@ internal static class ImportCommand
     {
         var text = cluster.Render(origin);
         var findings = CmConfigReader.Read(text).Diagnostics;
+        if (cluster.Balancer is { } balancer)
+            WriteBalancer(cluster, balancer, output);
         if (output is not null)
             ConfigFiles.Create(output, text, Secrets.AreIn(text));
         var name = output ?? "cm.cfg";
@@ -273,17 +288,20 @@ internal static class ImportCommand
                 text,
                 [.. cluster.Carried],
                 [.. cluster.Left],
-                [.. findings.Select(d => d.Render(name))]
+                [.. findings.Select(d => d.Render(name))],
+                cluster.Balancer
             );
             terminal.Out.WriteLine(JsonSerializer.Serialize(report, ImportJson.Default.ImportReport));
         }
         else
         {
+            if (cluster.Objection is { } objection)
+                terminal.Error.WriteLine(objection);
             if (output is null)
                 terminal.Out.Write(text);
             foreach (var line in cluster.Carried)
                 terminal.Error.WriteLine($"carried over: {line}");
-            foreach (var line in cluster.Left)
+            foreach (var line in cluster.Left.Where(l => l != cluster.Objection))
                 terminal.Error.WriteLine($"left to you: {line}");
             foreach (var finding in findings)
                 terminal.Error.WriteLine(finding.Render(name));

@@ -93,6 +93,7 @@ public static class HostCheck
             .. SameUnits.Check(definition, file.Sources, host),
             .. CheckedHost.Check(definition, here, file.Sources, host),
             .. BootUnits.Check(definition, here, file.Sources, host),
+            .. LoadBalancer.Check(definition, here, file.Sources, host),
             .. DrbdCheck.Check(definition, here, file.Sources, host),
             .. here is null ? [] : PostgresCheck.Check(definition, here, file.Sources, host),
             .. Gate(definition, host),

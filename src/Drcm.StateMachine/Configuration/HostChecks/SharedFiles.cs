@@ -21,6 +21,8 @@ public static class SharedFiles
     {
         if (resource is ScriptedDefinition scripted)
             yield return scripted.Agent?.Path ?? ScriptWords.First(scripted.Script);
+        if (resource is not null && LoadBalancer.Is(resource))
+            yield return LoadBalancer.Settings;
         if (resource is CrontabDefinition crontab)
             yield return crontab.TemplateFile;
     }

@@ -65,6 +65,7 @@ public static class TravellingFiles
     private static string[] CommandsOf(ResourceDefinition resource) =>
         resource switch
         {
+            ServiceDefinition service when LoadBalancer.Is(service) => [service.Script, LoadBalancer.Settings],
             ScriptedDefinition scripted => [scripted.Script],
             ApplicationDefinition a => [a.StartProgram, a.StopProgram, a.EnsureScript, a.StatusProgram],
             DatabaseDefinition database => [database.BeforeMove, database.AfterMove],

@@ -109,7 +109,7 @@ internal static class ImportSamples
         var lines = cluster
             .Carried.Select(c => $"carried over: {c}")
             .Concat(cluster.Left.Select(l => $"left to you: {l}"));
-        return $"{cluster.Render("")}\n{string.Join('\n', lines)}\n";
+        return $"{cluster.Render("")}\n{cluster.Balancer}{string.Join('\n', lines)}\n";
     }
 
     private static IEnumerable<string> Files(string directory, string pattern) =>

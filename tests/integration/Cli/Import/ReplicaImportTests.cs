@@ -1,5 +1,7 @@
 using Drcm.Cli.Migration.Import.Common;
 using Drcm.Cli.Migration.Import.Patroni;
+using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Import;
@@ -20,6 +22,46 @@ public sealed class ReplicaImportTests
         var cluster = Import($"{Node}bootstrap: {{dcs: {{synchronous_mode: on, synchronous_mode_strict: {value}}}}}");
 
         Assert.Equal(isOn, cluster.Resources[0].Options.Contains("sync=always"));
+    }
+
+    [Theory]
+    [InlineData("/opt/vendor/16/bin/", "programs=/opt/vendor/16/bin")]
+    [InlineData("/usr/lib/postgresql/15/bin")]
+    [InlineData("/usr/pgsql-16/bin")]
+    public void Patroni_BinDir_IsAnOptionUnlessDrcmLooksThere(string directory, params string[] options) =>
+        Assert.Equal(
+            options,
+            Import($"name: a\npostgresql: {{data_dir: /srv/pg, bin_dir: {directory}}}").Resources[0].Options
+        );
+
+    [Theory]
+    [InlineData("work_mem: 1MB", "work_mem: 2MB", "work_mem = '2MB'")]
+    [InlineData("max_connections: 200", "max_connections: 50", "max_connections = '200'")]
+    [InlineData("", @"archive_command: ' it''s \ #1, ""b"";'", @"archive_command = ' it''s \\ #1, ""b"";'")]
+    [InlineData("search_path: ''", "", "search_path = ''")]
+    [InlineData("fsync: off, hot_standby: on, wal_keep_segments: 8", "port: 5433, a: [b], c: \"d\\ne\"")]
+    public void Patroni_Parameters_ReachTheServerAsTheyDid(string shared, string local, params string[] lines)
+    {
+        var cluster = Import(
+            $"name: a\npostgresql: {{data_dir: /srv/pg, parameters: {{{local}}}}}\n"
+                + $"bootstrap: {{dcs: {{postgresql: {{parameters: {{{shared}}}}}}}}}"
+        );
+
+        Assert.Equal(lines, LinesOf(PostgresSections.Settings, cluster).Select(PostgresSections.ForServer));
+    }
+
+    [Theory]
+    [InlineData("[]", "host all all ::/0 md5")]
+    [InlineData("['# apps', 'local  all all peer # own', 'local all all peer']", "local all all peer")]
+    [InlineData("['include rejected.conf', 'local all all peer']")]
+    public void Patroni_AccessRules_AreThoseThatCountedOrNone(string local, params string[] lines)
+    {
+        var cluster = Import(
+            $"name: a\npostgresql: {{data_dir: /srv/pg, pg_hba: {local}}}\n"
+                + "bootstrap: {pg_hba: ['host all all ::/0 md5']}"
+        );
+
+        Assert.Equal(lines, LinesOf(PostgresSections.Access, cluster));
     }
 
     [Fact]
@@ -85,6 +127,9 @@ public sealed class ReplicaImportTests
         Assert.Equal(("3", "1", "2"), (read["c.x"], read["c.y"], read["c.z"]));
     }
 
+    private static IEnumerable<string> LinesOf(ServerSection section, ImportedCluster cluster) =>
+        section.LinesOf(CmConfigReader.Read(cluster.Render("")).Definition!, "db");
+
     private static void AssertRefused(string text, string reason) =>
         Assert.Contains(
             reason,
@@ -93,5 +138,5 @@ public sealed class ReplicaImportTests
         );
 
     private static ImportedCluster Import(string text) =>
-        ReplicaImport.Of(ReplicaManager.Patroni, [("a.yml", text)], "");
+        ReplicaImport.Of(ReplicaManager.Patroni, [("a.yml", text)], "192.0.2.11 a\n");
 }

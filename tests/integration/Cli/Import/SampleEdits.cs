@@ -38,10 +38,9 @@ internal static class SampleEdits
                 l => l.Contains('='),
                 $"\n{Unknown} = 1"
             ),
-            // The server of a load balancer is not imported, whatever its options are.
             _ when ImportSamples.IsKeepalived(file) => ExtendedLines(
                 text,
-                l => l.TrimEnd().EndsWith('{') && !l.StartsWith("virtual_server"),
+                l => l.TrimEnd().EndsWith('{'),
                 $"\n{Unknown} 1"
             ),
             _ when file.EndsWith(".toml", StringComparison.Ordinal) => ExtendedLines(

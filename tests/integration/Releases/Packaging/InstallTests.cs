@@ -39,6 +39,7 @@ public sealed class InstallTests : IDisposable
         .. Monitoring("zabbix"),
         .. Monitoring("openapi"),
         "/usr/lib/systemd/system/drcm-guard.service",
+        "/usr/lib/systemd/system/drcm-lvs.service",
         "/usr/lib/systemd/system/drcm-witness@.service",
         "/usr/lib/systemd/system/drcm.service",
         "/usr/lib/systemd/system/drcm-postgres.service",

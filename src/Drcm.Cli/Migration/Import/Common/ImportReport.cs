@@ -7,12 +7,14 @@ namespace Drcm.Cli.Migration.Import.Common;
 /// <param name="Config">Text of the new cm.cfg.</param>
 /// <param name="Left">What a person still has to do.</param>
 /// <param name="Findings">Findings of the check of the new cm.cfg.</param>
+/// <param name="LvsConfig">Text of the new lvs.conf; null: the cluster needs none.</param>
 internal sealed record ImportReport(
     string? Output,
     string Config,
     ImmutableArray<string> Carried,
     ImmutableArray<string> Left,
-    ImmutableArray<string> Findings
+    ImmutableArray<string> Findings,
+    string? LvsConfig
 );
 
 /// <summary>What <c>drcm import drcm --json</c> prints.</summary>

@@ -19,6 +19,15 @@ internal sealed class ImportedCluster
 
     public List<ImportedCheck> Checks { get; } = [];
 
+    /// <summary>Finished rows of further sections, such as <c>[CM_ALERTS]</c>.</summary>
+    public List<(string Section, string Text)> Rows { get; } = [];
+
+    /// <summary>Why the site should not move to drcm; null: it can. This comes before all other output.</summary>
+    public string? Objection { get; set; }
+
+    /// <summary>The text of <c>lvs.conf</c>; null: the cluster balances no load.</summary>
+    public string? Balancer { get; set; }
+
     /// <summary>The shortest time between two monitors that a resource of each kind had, in seconds.</summary>
     public SortedDictionary<ResourceKind, int> Monitors { get; } = [];
 
@@ -26,7 +35,7 @@ internal sealed class ImportedCluster
     public IReadOnlyList<string> Carried => _carried;
 
     /// <summary>What a person still has to do.</summary>
-    public IReadOnlyList<string> Left => _left;
+    public IReadOnlyList<string> Left => Objection is null ? _left : [Objection, .. _left];
 
     /// <summary>Adds something that a person has to do, once, even if it is found several times.</summary>
     public void Leave(string what)
@@ -65,9 +74,8 @@ internal sealed class ImportedCluster
     /// <param name="origin">Source of the cluster, for the first line.</param>
     public string Render(string origin)
     {
-        var text = new StringBuilder(
-            $"# Made by drcm import from {origin}. Check it with: drcm config check\n\n[CM_SERVER]\n"
-        );
+        var text = new StringBuilder(Objection is null ? "" : $"# {Objection.ReplaceLineEndings(" ")}\n");
+        text.Append($"# Made by drcm import from {origin}. Check it with: drcm config check\n\n[CM_SERVER]\n");
         foreach (var line in Server)
             text.Append(line).Append('\n');
         foreach (var kind in KindLayout.All)
@@ -94,7 +102,9 @@ internal sealed class ImportedCluster
         if (options.Length > 0)
             text.Append("\n[CM_OPTIONS]\n");
         foreach (var row in options)
-            text.Append($"{row.Name}, {string.Join(", ", row.Options)}\n");
+            text.Append($"{row.Name}, {Escaped(QuotedValue.Join(row.Options))}\n");
+        foreach (var section in Rows.GroupBy(r => r.Section, r => $"{Escaped(r.Text)}\n"))
+            text.Append($"\n[{section.Key}]\n{string.Concat(section)}");
         foreach (var node in Nodes)
             Node(text, node);
         return text.ToString();
@@ -207,6 +217,10 @@ internal abstract record ImportedListing(string Nickname, string Home, Immutable
                 Options = Options.Replace(known, $"{known} {other}"),
             };
     }
+
+    /// <summary>The names that <see cref="Relate"/> has added.</summary>
+    public IEnumerable<string> Related(string key) =>
+        Options.Select(o => o.Split('=', 2)).Where(o => o[0] == key).SelectMany(o => o[1].Split(' '));
 
     public bool Has(string key) => Options.Any(o => o.StartsWith($"{key}=", StringComparison.Ordinal));
 }

@@ -2,7 +2,12 @@ namespace Drcm.Cli.Migration.Import.Keepalived;
 
 /// <summary>A line of keepalived.conf and, if it opens a block, the lines in it. It remembers which of its words the
 /// import has used. <see cref="KeepalivedRest"/> lists all others.</summary>
-internal sealed class KeepalivedEntry(ImmutableArray<string> words, ImmutableArray<KeepalivedEntry> block)
+/// <param name="source">The line and its block as they were written.</param>
+internal sealed class KeepalivedEntry(
+    ImmutableArray<string> words,
+    ImmutableArray<KeepalivedEntry> block,
+    ReadOnlyMemory<char> source
+)
 {
     private readonly HashSet<int> _used = [];
 
@@ -17,6 +22,12 @@ internal sealed class KeepalivedEntry(ImmutableArray<string> words, ImmutableArr
 
     /// <summary>The line as it was written, without its block.</summary>
     public string Text => string.Join(' ', words);
+
+    /// <summary>The line and its block, with their quotes and comments.</summary>
+    public string Source => source.ToString();
+
+    /// <summary>This line and all lines in its block.</summary>
+    public IEnumerable<KeepalivedEntry> All => block.SelectMany(e => e.All).Prepend(this);
 
     /// <summary>True if the import has used a word of this line, or of a line in its block.</summary>
     public bool IsTouched => _used.Count > 0 || block.Any(e => e.IsTouched);
@@ -57,17 +68,14 @@ internal static class KeepalivedFile
     /// <exception cref="FormatException">The braces do not match. The message contains the line.</exception>
     public static ImmutableArray<KeepalivedEntry> Read(string text)
     {
-        var lines = new Queue<(ImmutableArray<string> Words, int Line)>(Lines(text));
-        var entries = Block(lines, depth: 0);
+        var lines = new Queue<Piece>(Lines(text));
+        var entries = Block(text, lines, depth: 0);
         return lines.Count == 0
             ? entries
             : throw new FormatException($"line {lines.Peek().Line}: a closing brace without its opening one");
     }
 
-    private static ImmutableArray<KeepalivedEntry> Block(
-        Queue<(ImmutableArray<string> Words, int Line)> lines,
-        int depth
-    )
+    private static ImmutableArray<KeepalivedEntry> Block(string text, Queue<Piece> lines, int depth)
     {
         var entries = ImmutableArray.CreateBuilder<KeepalivedEntry>();
         while (lines.TryPeek(out var next) && next.Words is not ["}"])
@@ -84,50 +92,51 @@ internal static class KeepalivedFile
                 throw new FormatException($"line {next.Line}: an opening brace without a name before it");
             if (opens && depth == DepthMax)
                 throw new FormatException($"line {next.Line}: blocks are nested more than {DepthMax} deep");
-            var block = opens ? Block(lines, depth + 1) : [];
-            if (opens && !lines.TryDequeue(out _))
+            var block = opens ? Block(text, lines, depth + 1) : [];
+            var last = next;
+            if (opens && !lines.TryDequeue(out last))
                 throw new FormatException($"line {next.Line}: the block {words[0]} is not closed");
-            entries.Add(new KeepalivedEntry(words, block));
+            entries.Add(new KeepalivedEntry(words, block, text.AsMemory(next.Start..last.End)));
         }
         return entries.ToImmutable();
     }
 
     /// <summary>Splits the text so that each brace is at the end of a line or alone, wherever the file has
     /// it.</summary>
-    private static IEnumerable<(ImmutableArray<string> Words, int Line)> Lines(string text)
+    private static IEnumerable<Piece> Lines(string text)
     {
-        var number = 0;
+        var (number, offset) = (0, 0);
+        var words = new List<(string Text, int Start, int End)>();
         foreach (var line in text.Split('\n'))
         {
             number++;
-            var words = ImmutableArray.CreateBuilder<string>();
             foreach (var word in Words(line))
             {
+                if (word.Text == "}" && words.Count > 0)
+                    yield return Cut();
                 words.Add(word);
-                if (word == "}" && words.Count > 1)
-                {
-                    words.RemoveAt(words.Count - 1);
-                    yield return (words.ToImmutable(), number);
-                    words.Clear();
-                    words.Add(word);
-                }
-                if (word is "{" or "}")
-                {
-                    yield return (words.ToImmutable(), number);
-                    words.Clear();
-                }
+                if (word.Text is "{" or "}")
+                    yield return Cut();
             }
             if (words.Count > 0)
-                yield return (words.ToImmutable(), number);
+                yield return Cut();
+            offset += line.Length + 1;
+        }
+
+        Piece Cut()
+        {
+            var piece = new Piece([.. words.Select(w => w.Text)], number, offset + words[0].Start, offset + words[^1].End);
+            words.Clear();
+            return piece;
         }
     }
 
-    private static IEnumerable<string> Words(string line)
+    private static IEnumerable<(string Text, int Start, int End)> Words(string line)
     {
         var word = new System.Text.StringBuilder();
         var quote = '\0';
-        var hasQuotes = false;
-        foreach (var c in line)
+        var start = 0;
+        foreach (var (at, c) in line.Index())
         {
             if (quote != '\0')
             {
@@ -139,7 +148,7 @@ internal static class KeepalivedFile
             }
             if (c is '"' or '\'')
             {
-                (quote, hasQuotes) = (c, true);
+                quote = c;
                 continue;
             }
             var isEnd = char.IsWhiteSpace(c) || c is '{' or '}' or '#' or '!';
@@ -148,16 +157,19 @@ internal static class KeepalivedFile
                 word.Append(c);
                 continue;
             }
-            if (word.Length > 0 || hasQuotes)
-                yield return word.ToString();
+            if (at > start)
+                yield return (word.ToString(), start, at);
             word.Clear();
-            hasQuotes = false;
+            start = at + 1;
             if (c is '{' or '}')
-                yield return c.ToString();
+                yield return (c.ToString(), at, at + 1);
             if (c is '#' or '!')
                 yield break;
         }
-        if (word.Length > 0 || hasQuotes)
-            yield return word.ToString();
+        if (line.Length > start)
+            yield return (word.ToString(), start, line.Length);
     }
+
+    /// <summary>A line, or its part up to a brace, and its place in the text.</summary>
+    private readonly record struct Piece(ImmutableArray<string> Words, int Line, int Start, int End);
 }

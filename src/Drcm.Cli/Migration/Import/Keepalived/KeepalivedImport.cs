@@ -60,6 +60,8 @@ internal sealed class KeepalivedImport
         );
         import.Nodes();
         import.Instances();
+        KeepalivedMail.Add(import._cluster, [.. import._files.SelectMany(f => f.Entries)]);
+        new KeepalivedBalancer(import._cluster, import._files).Add();
         new KeepalivedRest(import._cluster).List([.. import._files.Select(f => f.Entries)]);
         return import._cluster;
     }
@@ -238,26 +240,14 @@ internal sealed class KeepalivedImport
             );
             return;
         }
-        if (device is null)
-            _cluster.Leave($"interface of {router.Name}: no file tells; eth0 is assumed in [CM_IPADDRS], correct it");
         var isV6 = parts[0].Contains(':', StringComparison.Ordinal);
+        var prefix = parts.ElementAtOrDefault(1) ?? (isV6 ? "128" : "32");
         var name = _cluster.FreeName(ResourceKind.Ip, router.Name);
-        _cluster.Resources.Add(
-            new ImportedResource(
-                ResourceKind.Ip,
-                name,
-                [
-                    parts[0],
-                    parts.Length > 1 ? parts[1]
-                    : isV6 ? "128"
-                    : "32",
-                    device ?? "eth0",
-                    isV6 ? ScriptV6 : Script,
-                ],
-                home,
-                backups
-            )
-        );
+        // Without an interface, each node takes the one that it has in the network of the address.
+        ImmutableArray<string> values = device is null
+            ? [$"{parts[0]}/{prefix}"]
+            : [parts[0], prefix, device, isV6 ? ScriptV6 : Script];
+        _cluster.Resources.Add(new ImportedResource(ResourceKind.Ip, name, values, home, backups));
         _cluster.Carry($"{text} of {router.Name}, at home on {home}, as ip:{name}");
     }
 

@@ -38,10 +38,11 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
                 )
             );
 
-    /// <summary>keepalived ignores nopreempt together with <c>state MASTER</c>. Only the node that would return
-    /// decides.</summary>
+    /// <summary>Only a higher priority takes an address back. keepalived ignores nopreempt together with
+    /// <c>state MASTER</c>. Only the node that would return decides.</summary>
     public ImmutableArray<string> Failback =>
-        First.Find("state")?.Value == "MASTER" ? []
+        Members.Length > 1 && Lead == 0 ? ["failback=manual"]
+        : First.Find("state")?.Value == "MASTER" ? []
         : First.Find("nopreempt") is not null ? ["failback=manual"]
         : First.Find("preempt_delay") is { } delay ? [$"failback=delay={delay.Value}"]
         : [];

@@ -33,14 +33,14 @@ internal sealed class KeepalivedRest(ImportedCluster cluster)
         "mcast_dst_ip",
         "enable_script_security",
         "script_user",
+        "smtp_connect_timeout",
     ];
 
     /// <summary>What to do about lines whose name begins so.</summary>
     private static readonly (string Name, string Hint)[] Hints =
     [
-        ("notification_email", "mail is sent by [CM_ALERTS] (docs/alerts.md)"),
-        ("smtp_", "mail is sent by [CM_ALERTS] (docs/alerts.md)"),
-        ("virtual_server", "drcm balances no load; keep keepalived for LVS alone, or use a proxy as a service"),
+        ("notification_email", "mail is sent by [CM_ALERTS], the same on every node (docs/alerts.md)"),
+        ("smtp_", "mail is sent by [CM_ALERTS], the same on every node (docs/alerts.md)"),
         ("include", "is not followed; give a file that has everything"),
         ("notify_fault", "a node with a fault hands over what it has; there is no script for that"),
         ("dont_track_primary", "an address always leaves an interface without a carrier"),
@@ -103,15 +103,10 @@ internal sealed class KeepalivedRest(ImportedCluster cluster)
     private void Leave(string text, KeepalivedEntry entry, string owner)
     {
         var hint = Hints.FirstOrDefault(h => text.StartsWith(h.Name, StringComparison.Ordinal)).Hint;
-        // A load balancer has a block of its own for each server.
-        var isShort =
-            entry.IsTouched || entry.Block.IsEmpty || entry.Name.StartsWith("virtual_server", StringComparison.Ordinal);
-        var content = isShort ? "" : $" {{ {string.Join("; ", entry.Block.SelectMany(Lines))} }}";
+        var lines = entry.All.Skip(1).Select(e => e.Text);
+        var content = entry.IsTouched || entry.Block.IsEmpty ? "" : $" {{ {string.Join("; ", lines)} }}";
         cluster.Leave(
             $"{Secrets.Shown(text + content)}{(owner.Length > 0 ? $" of {owner}" : "")}: {hint ?? "has no counterpart"}"
         );
     }
-
-    private static IEnumerable<string> Lines(KeepalivedEntry entry) =>
-        entry.Block.SelectMany(Lines).Prepend(entry.Text);
 }

@@ -11,7 +11,7 @@ internal sealed class KeepalivedTracks(
     Func<string, string?> read
 )
 {
-    private const int WeightMax = 100;
+    public const int WeightMax = 100;
 
     /// <summary>The check of each name in a block, with its weight in keepalived.</summary>
     private readonly Dictionary<(string Block, string Name), (ImportedCheck Check, int Weight)> _checks = [];

@@ -7,6 +7,8 @@ internal static class CibSpelling
     private static readonly string[] Switches =
     [
         "symmetric-cluster",
+        "stonith-enabled",
+        "allow-migrate",
         "promotable",
         "globally-unique",
         "notify",

@@ -10,9 +10,6 @@ internal sealed class PacemakerClones
     /// program.</summary>
     private const int IntervalOfAgents = 10;
 
-    /// <summary>Agents that need the lock manager, which Pacemaker starts.</summary>
-    private static readonly string[] OfLocks = ["clvm", "lvmlockd"];
-
     /// <summary>File systems that many hosts mount without a lock manager.</summary>
     private static readonly string[] FromServers = ["nfs", "nfs4", "cifs", "ceph", "glusterfs"];
 
@@ -125,7 +122,7 @@ internal sealed class PacemakerClones
     private static bool IsPlainPart(CibElement primitive) =>
         PacemakerResources.KindOf(primitive) switch
         {
-            ResourceKind.Service => !OfLocks.Contains(primitive["type"]),
+            ResourceKind.Service => !PacemakerObstacles.NeedsLocks(primitive),
             ResourceKind.Filesystem => FromServers.Contains(PacemakerResources.Peek(primitive, "fstype")),
             _ => false,
         };

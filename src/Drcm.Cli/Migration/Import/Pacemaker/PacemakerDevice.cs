@@ -66,18 +66,22 @@ internal sealed class PacemakerDevice
         && Reach != FenceReach.Nothing
         && _element.Peek(PacemakerDefaults.Meta, "target-role") is null or "Started";
 
+    /// <summary>True if it switches a host off. fence_sbd needs the daemon sbd, which needs Pacemaker.</summary>
+    public bool EndsHost => Reach == FenceReach.Power && Agent != "fence_sbd";
+
     private FenceReach Reach => AgentFacts.ReachOf(Agent, FenceReach.Power);
 
     public bool Reaches(ImportedNode node) => HostOf(node) is not null;
 
     /// <param name="reboots">True if the cluster resets nodes rather than switching them off.</param>
-    public ImmutableArray<string> LineFor(ImportedNode node, bool reboots)
+    /// <param name="breaksTie">True if the device decides between two nodes. Only <c>off</c> may do that.</param>
+    public ImmutableArray<string> LineFor(ImportedNode node, bool reboots, bool breaksTie)
     {
         var host = HostOf(node)!;
         var line = new List<string> { Agent };
         // Agents that cut a host off its storage have no reboot.
         if (Reach == FenceReach.Power && Reboots(reboots))
-            line.Add("action=reboot");
+            line.Add(breaksTie ? "action=off" : "action=reboot");
         if (Delay(host) is { } delay)
             line.Add($"delay={delay}");
         var own = _element.Pairs(Parameters).Where(p => IsForAgent(p["name"])).ToArray();
@@ -101,15 +105,18 @@ internal sealed class PacemakerDevice
             operation.Settle("name", "interval", "timeout");
     }
 
-    /// <summary>Pacemaker ignores an action among the options. The delay has a place of its own.</summary>
+    /// <summary>The action and the delay have places of their own.</summary>
     private static bool IsForAgent(string option) =>
         !option.StartsWith("pcmk_", StringComparison.Ordinal) && option is not ("action" or "delay");
 
+    /// <summary>Among the options, Pacemaker ignores <c>action=reboot</c>, and reads <c>action=off</c> as the default
+    /// of <c>pcmk_reboot_action</c>.</summary>
     /// <param name="usually">What the cluster does.</param>
     private bool Reboots(bool usually)
     {
+        var action = Peek("action") is "off" or "reboot" ? Use("action") : null;
         if (Peek("pcmk_reboot_action") is not ("off" or "reboot"))
-            return usually;
+            return usually && action != "off";
         return Use("pcmk_reboot_action") == "reboot";
     }
 

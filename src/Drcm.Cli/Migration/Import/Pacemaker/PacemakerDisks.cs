@@ -64,6 +64,33 @@ internal sealed class PacemakerDisks
         return disks._disks.IsEmpty ? configuration : disks.Resolved(configuration);
     }
 
+    /// <summary>Removes <c>exclusive=yes</c> from the services that start after a file system on DRBD, on its node.
+    /// DRBD protects their data, and the option would make each takeover wait for fencing.</summary>
+    public static void FreeServices(ImportedCluster cluster)
+    {
+        var open = new Queue<ImportedListing>(
+            cluster.Resources.Where(r =>
+                r.Kind == ResourceKind.Filesystem && DiskSource.ResourceOf(r.Values[0]) is not null
+            )
+        );
+        var onDisk = new HashSet<string>();
+        while (open.TryDequeue(out var listing))
+        {
+            if (!onDisk.Add(listing.Name))
+                continue;
+            var group = cluster.Groups.Find(g => g.Members.Any(m => m.ToString() == listing.Name));
+            var later = (group?.Members ?? []).SkipWhile(m => m.ToString() != listing.Name);
+            var with = cluster
+                .Groups.Concat<ImportedListing>(cluster.Resources)
+                .Where(l => l.Related("with").Any(other => other == listing.Name || other == group?.Name));
+            var members = later.Concat((listing as ImportedGroup)?.Members ?? []).ToHashSet();
+            foreach (var next in with.Concat(cluster.Resources.Where(r => members.Contains(r.Id))))
+                open.Enqueue(next);
+        }
+        foreach (var name in onDisk.Where(n => n.StartsWith("service:", StringComparison.Ordinal)))
+            cluster.Change(name, l => l with { Options = l.Options.Remove("exclusive=yes") });
+    }
+
     /// <returns>Null: it is no DRBD resource with one primary, or not for one file system.</returns>
     private Disk? Find(CibElement clone)
     {
@@ -134,7 +161,7 @@ internal sealed class PacemakerDisks
     }
 
     /// <summary>Marks what drcm does as well. The import lists the rest.</summary>
-    private static CibElement Settled(CibElement clone)
+    public static CibElement Settled(CibElement clone)
     {
         clone.Settle();
         foreach (var part in clone.All())

@@ -12,14 +12,23 @@ internal sealed class PacemakerFences(CibElement configuration, ImportedCluster 
     ];
 
     /// <param name="reboots">True if the cluster resets nodes rather than switching them off.</param>
-    public void Add(bool reboots)
+    /// <param name="isEnabled">False for <c>stonith-enabled=false</c>.</param>
+    public void Add(bool reboots, bool isEnabled)
     {
-        foreach (var (at, node) in cluster.Nodes.ToArray().Index())
+        var choices = (
+            from node in cluster.Nodes
+            let devices = _devices.Where(d => d.IsUsable && d.Reaches(node)).ToArray()
+            select (Node: node, Devices: devices, Chosen: Chosen(node, devices))
+        ).ToArray();
+        var isFencedPair = isEnabled && choices.Length == 2 && _devices.Length > 0;
+        var breaksTie = isFencedPair && Array.TrueForAll(choices, c => c.Chosen is { EndsHost: true });
+        if (isFencedPair)
+            TieBreaker(breaksTie);
+        foreach (var (at, (node, devices, device)) in choices.Index())
         {
-            var devices = _devices.Where(d => d.IsUsable && d.Reaches(node)).ToArray();
-            if (Chosen(node, devices) is not { } device)
+            if (device is null)
                 continue;
-            cluster.Nodes[at] = node with { Fence = device.LineFor(node, reboots) };
+            cluster.Nodes[at] = node with { Fence = device.LineFor(node, reboots, breaksTie) };
             cluster.Carry($"stonith {device.Id} as fence of {node.Name}");
             foreach (var other in devices.Where(d => d != device))
                 cluster.Leave(
@@ -34,6 +43,26 @@ internal sealed class PacemakerFences(CibElement configuration, ImportedCluster 
             );
         foreach (var constraint in configuration.All("rsc_location"))
             Settle(constraint);
+    }
+
+    /// <summary>Two nodes of Pacemaker settle a network split by fencing. By default, drcm would ask the router, which
+    /// both may reach.</summary>
+    private void TieBreaker(bool canFence)
+    {
+        if (!canFence)
+        {
+            cluster.Leave(
+                "tie-breaker: not every node has one device that switches it off, so the router decides instead of "
+                    + "fencing. If both nodes reach the router but not each other, resources run twice; add a witness"
+            );
+            return;
+        }
+        cluster.Server.Add("# A node continues alone only after it has switched its partner off.");
+        cluster.Server.Add("arbitration_ip = none");
+        cluster.Carry(
+            "fencing as the tie-breaker of two nodes (arbitration_ip = none): a fenced host is not rebooted, "
+                + "and stays off until you switch it on"
+        );
     }
 
     /// <summary>The device of the first level that needs no second one. One of two power supplies switches nothing

@@ -8,10 +8,13 @@ internal sealed class PacemakerImport
     private readonly ImportedCluster _cluster = new();
     private readonly CibElement _configuration;
     private readonly PacemakerDefaults _defaults;
+    private readonly PacemakerDatabases _databases;
 
     private PacemakerImport(CibElement configuration)
     {
-        _configuration = PacemakerDisks.Resolve(configuration, _cluster);
+        _cluster.Objection = PacemakerObstacles.Of(configuration);
+        _databases = new PacemakerDatabases(_cluster);
+        _configuration = _databases.Resolve(PacemakerDisks.Resolve(configuration, _cluster));
         _defaults = new PacemakerDefaults(_configuration);
     }
 
@@ -31,8 +34,7 @@ internal sealed class PacemakerImport
         if (import._cluster.Nodes.Count == 0)
             throw new FormatException("it lists no nodes");
         import.Resources();
-        var reboots = import.Property("stonith-action") is null or "reboot";
-        new PacemakerFences(import._configuration, import._cluster).Add(reboots);
+        import.Fences();
         new CibRest(import._cluster).List(import._configuration);
         import._cluster.Leave("the key: make one with drcm auth init, and copy /etc/drcm/.auth to every node");
         return import._cluster;
@@ -57,13 +59,21 @@ internal sealed class PacemakerImport
         _cluster.Server.Add($"failback = {_defaults.Failback}");
     }
 
+    private void Fences()
+    {
+        var isEnabled = PairOf("stonith-enabled")?["value"] is not "false";
+        new PacemakerFences(_configuration, _cluster).Add(Property("stonith-action") is null or "reboot", isEnabled);
+        if (!isEnabled || _cluster.Nodes.Exists(n => n.Fence.IsEmpty))
+            PacemakerDisks.FreeServices(_cluster);
+    }
+
+    private CibElement? PairOf(string property) =>
+        _configuration.All("cluster_property_set").SelectMany(s => s.Children).FirstOrDefault(p => p["name"] == property);
+
     /// <summary>The value of a property that is converted.</summary>
     private string? Property(string name)
     {
-        var pair = _configuration
-            .All("cluster_property_set")
-            .SelectMany(s => s.Children)
-            .FirstOrDefault(p => p["name"] == name);
+        var pair = PairOf(name);
         pair?.Done();
         return pair?["value"];
     }
@@ -93,7 +103,7 @@ internal sealed class PacemakerImport
         var members = ImmutableArray.CreateBuilder<(string Id, ResourceId Resource)>();
         foreach (var primitive in element.All("primitive"))
         {
-            if (converter.Add(primitive) is { } resource)
+            if ((_databases.Add(primitive) ?? converter.Add(primitive)) is { } resource)
                 members.Add((primitive.Id, resource.Id));
         }
         if (members.Count == 0)

@@ -78,7 +78,8 @@ internal sealed class PacemakerPlaces(
     {
         var stickiness = CibScore.Sum(set.Select(u => u.Stickiness(defaults)));
         var failback = stickiness <= 0 || home > CibScore.Sum([other, stickiness]) ? "auto" : "manual";
-        if (failback == defaults.Failback)
+        // The agents of PostgreSQL give the present primary the highest score, and drcm leaves it there too.
+        if (failback == defaults.Failback || set.Any(u => u.Members[0].Resource.Kind == ResourceKind.Postgres))
             return;
         foreach (var unit in set)
             cluster.Change(unit.Name, listing =>

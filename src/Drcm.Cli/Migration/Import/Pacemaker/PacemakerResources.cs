@@ -86,29 +86,31 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
             _ => [],
         };
 
+    /// <summary>The agent finds a missing interface or netmask by the routes. drcm does the same for a row without
+    /// an interface.</summary>
     private string[] Address(CibElement primitive)
     {
-        var address = Take(primitive, "ip") is { Length: > 0 } ip ? ip : Take(primitive, "ipv6addr");
-        var isV6 = address.Contains(':', StringComparison.Ordinal);
-        var given = address.Split('/') is [_, var prefix] ? prefix : Take(primitive, "cidr_netmask");
-        var netmask =
-            given.Length > 0 ? given
-            : isV6 ? "64"
-            : "24";
+        var written = Take(primitive, "ip") is { Length: > 0 } ip ? ip : Take(primitive, "ipv6addr");
+        var address = written.Split('/')[0];
+        var netmask = written.Split('/') is [_, var prefix] ? prefix : Take(primitive, "cidr_netmask");
+        if (netmask.Length == 0 && Addresses.IsLinkLocal(address))
+            netmask = "64";
         var device = Take(primitive, "nic");
-        if (device.Length == 0 || given.Length == 0)
+        if (device.Length == 0)
+            return [netmask.Length == 0 ? address : $"{address}/{netmask}"];
+        if (netmask.Length == 0)
         {
             cluster.Leave(
-                $"{primitive.Id}: its agent found netmask and interface by the routes; "
-                    + $"/{netmask} on {(device.Length > 0 ? device : "eth0")} is assumed in [CM_IPADDRS], correct it"
+                $"{primitive.Id}: it has no cidr_netmask, so each node takes netmask and interface from its own "
+                    + $"address in that network; if that is not on {device}, write both into [CM_IPADDRS]"
             );
+            return [address];
         }
-        if (device.Length == 0)
-            device = "eth0";
         var label = Take(primitive, "iflabel");
         if (label.Length > 0 && !device.Contains(':', StringComparison.Ordinal))
             device += $":{label}";
-        return [address.Split('/')[0], netmask, device, $"{Scripts}/{(isV6 ? "ipv6addr.sh" : "ipv4addr.sh")}"];
+        var isV6 = address.Contains(':', StringComparison.Ordinal);
+        return [address, netmask, device, $"{Scripts}/{(isV6 ? "ipv6addr.sh" : "ipv4addr.sh")}"];
     }
 
     private static string Take(CibElement primitive, string parameter) => primitive.Take(Parameters, parameter) ?? "";

@@ -14,6 +14,12 @@ internal sealed partial class ManagerSettings(IReadOnlyDictionary<string, string
 
     public IEnumerable<KeyValuePair<string, string>> Unused => values.Where(v => !_used.Contains(v.Key));
 
+    /// <summary>The unused settings below a path, in file order, each with the rest of its path.</summary>
+    public IEnumerable<(string Key, string Value)> Below(string path) =>
+        Unused
+            .Where(v => v.Key.StartsWith($"{path}.", StringComparison.Ordinal))
+            .Select(v => (v.Key[(path.Length + 1)..], v.Value));
+
     /// <summary>Null: it is not set. This does not count as using it.</summary>
     public string? Peek(string path) => values.GetValueOrDefault(path);
 

@@ -25,7 +25,9 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         var settings = files.Select(f => import.Node(f.File, f.Text)).ToArray();
         var data = import.AddDatabase(settings);
         import.AddTiming(settings);
-        var start = StartOf(settings, data);
+        if (manager == ReplicaManager.Patroni)
+            new PatroniRows(import._cluster, settings, Database).Add();
+        var start = StartOf(import.AddPrograms(settings), data);
         import.AddUnseen(settings);
         ReplicaRest.List(import._cluster, settings);
         import.AddSteps(start);
@@ -145,7 +147,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         if (manager == ReplicaManager.Patroni)
             _cluster.Leave(
                 "bootstrap.dcs counted only at the first start. If patronictl show-config prints other values, "
-                    + "write them there and import again"
+                    + "write them there and import again; otherwise the rows bring the old values back"
             );
         else if (manager == ReplicaManager.AutoFailover)
             _cluster.Leave(
@@ -188,24 +190,42 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         );
     }
 
-    /// <summary>The command that starts PostgreSQL with the settings that it had.</summary>
-    private static string StartOf(ManagerSettings[] settings, string cluster)
+    /// <summary>Gives the database the directory of its programs.</summary>
+    /// <returns>That directory; null: the files name none.</returns>
+    private string? AddPrograms(ManagerSettings[] settings)
     {
-        string[] programs =
+        string[] directories =
         [
-            .. settings.Select(s =>
-                s.Take("postgresql.bin_dir") is { } directory
-                    ? $"{directory.TrimEnd('/')}/pg_ctl"
-                    : s.Take("postgresql.pg_ctl") ?? ""
-            ),
+            .. settings
+                .Select(s =>
+                    s.Take("postgresql.bin_dir", "pg_bindir") ?? Path.GetDirectoryName(s.Take("postgresql.pg_ctl"))
+                )
+                .Select(d => d?.TrimEnd('/') ?? "")
+                .Where(d => d.Length > 0)
+                .Distinct(),
         ];
+        if (directories.Any(d => d.Any(char.IsControl)))
+            throw new FormatException("the directory of PostgreSQL's programs has a control character");
+        var option = directories.Select(PostgresPrograms.Option).FirstOrDefault(o => !o.IsEmpty, []);
+        _cluster.Change($"postgres:{Database}", l => l with { Options = l.Options.AddRange(option) });
+        if (directories.Length > 1 && !option.IsEmpty)
+            _cluster.Leave(
+                $"bin_dir differs between the nodes ({string.Join(", ", directories)}), and {option[0]} applies to "
+                    + "all; create a link on the other nodes"
+            );
+        return directories.FirstOrDefault();
+    }
+
+    /// <summary>The command that starts PostgreSQL with the settings that it had.</summary>
+    private static string StartOf(string? programs, string cluster)
+    {
         if (DebianCluster($"/{cluster}", "") is not null)
             return $"systemctl start postgresql@{cluster.Replace('/', '-')}";
         var data = ShellWords.Quoted(cluster);
         // Debian has no pg_ctl in PATH. The directory above the data may belong to root.
-        var program = programs[0] is ""
+        var program = programs is null
             ? $"PATH=$PATH:/usr/lib/postgresql/$(cat {data}/PG_VERSION)/bin pg_ctl"
-            : programs[0];
+            : $"{programs}/pg_ctl";
         return $"su - postgres -c {ShellWords.Quoted($"{program} start -D {data} -l {data}/start.log")}";
     }
 

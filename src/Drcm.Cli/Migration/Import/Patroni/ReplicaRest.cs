@@ -34,7 +34,8 @@ internal static class ReplicaRest
         ),
         (
             ["parameters", "pg_hba", "pg_ident", "custom_conf"],
-            "drcm does not write these settings of PostgreSQL; from now on, edit its own files on each node"
+            "these get no row, because they differ between the nodes, do not count, or have no form in cm.cfg. "
+                + "PostgreSQL keeps what its own files have now; edit those on each node"
         ),
         (["slots"], "name the physical ones in physical_slots of [CM_OPTIONS]; for logical ones, see logical_slots"),
         (["replicatefrom"], "every replica now follows the primary"),
@@ -43,7 +44,8 @@ internal static class ReplicaRest
         (["watchdog"], "self_fence = watchdog in [CM_SERVER] uses a watchdog (docs/fencing.md)"),
         (
             ["restapi"],
-            "the REST API ends, so a proxy that asks it finds no primary; let clients use the address of the database"
+            "the REST API ends; let a proxy ask drcm's HTTP port for /postgres/db/primary and /postgres/db/standby "
+                + "(docs/postgresql-daily.md)"
         ),
         (
             ["etcd", "etcd3", "consul", "zookeeper", "exhibitor", "kubernetes", "raft", "monitor"],
