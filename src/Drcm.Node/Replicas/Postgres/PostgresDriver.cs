@@ -132,7 +132,10 @@ internal sealed class PostgresDriver : IReplicaDriver
             ),
             .. DifferencesFromPrimary(isFollowing: _order is Follow),
             .. ReplicaProblem.IfAny(ProblemEffects.KeepsFormerSettings, _context.Settings.Refused?.Why),
-            .. ReplicaProblem.IfAny(ProblemEffects.KeepsFormerSettings | ProblemEffects.DiffersFromPrimary, Files.Choice?.Problem),
+            .. ReplicaProblem.IfAny(
+                ProblemEffects.KeepsFormerSettings | ProblemEffects.DiffersFromPrimary,
+                Files.Choice?.Problem
+            ),
         ];
 
     public ReplicaSettings Settings => _upkeep.SettingsRollout.Report;

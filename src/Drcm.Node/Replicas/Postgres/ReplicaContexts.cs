@@ -72,7 +72,10 @@ internal sealed class ReplicaContexts(
         var hasJoinConsent = AgreementOf(name).TakeJoin(row.Cluster);
         await new UpgradeStateFile(StateFileOf(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
         var programs = CurrentRow(row).Programs;
-        if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken, programs: programs) is { } missing)
+        if (
+            IsCopied(name)
+            && await EmptyCluster.OfAsync(row.Cluster, cancellationToken, programs: programs) is { } missing
+        )
         {
             if (StateFileOf(name).WhyMissing(missing.Name, missing.State) is { } why)
                 throw new DatabaseException(why);
@@ -85,7 +88,9 @@ internal sealed class ReplicaContexts(
         if (hasJoinConsent && Agreement.NameOf(files) is { } data)
             AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
         // After a major upgrade, the row names other data and their programs.
-        var choice = new ProgramChoice(files, programs, () => CurrentRow(row) is var now && now.Cluster == row.Cluster ? now.Programs : programs);
+        var choice = new ProgramChoice(files, programs, () =>
+            CurrentRow(row) is var now && now.Cluster == row.Cluster ? now.Programs : programs
+        );
         return BuildContext(row, files with { Time = Time, Choice = choice });
     }
 
@@ -162,7 +167,9 @@ internal sealed class ReplicaContexts(
         List<string> folders = [.. definition.Replications.Select(row => row.Directory)];
         foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != database))
         {
-            if (await new DatabaseSearch(programs: row.Programs).DataOfAsync(row.Cluster, cancellationToken) is { } data)
+            if (
+                await new DatabaseSearch(programs: row.Programs).DataOfAsync(row.Cluster, cancellationToken) is { } data
+            )
                 folders.Add(data);
         }
         return [.. folders];

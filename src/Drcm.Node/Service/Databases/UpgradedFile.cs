@@ -11,7 +11,13 @@ internal static class UpgradedFile
 {
     /// <summary>Comments, commands and other rows may have the same text, so each place is tried.</summary>
     /// <returns>Null: the file is not the configuration in force.</returns>
-    public static string? Of(string file, ClusterState state, DatabaseDefinition row, string cluster, string programs) =>
+    public static string? Of(
+        string file,
+        ClusterState state,
+        DatabaseDefinition row,
+        string cluster,
+        string programs
+    ) =>
         Replaced(file, row.Cluster, cluster)
             .SelectMany(changed => programs.Length == 0 ? [changed] : Replaced(changed, row.Programs, programs))
             .FirstOrDefault(changed =>

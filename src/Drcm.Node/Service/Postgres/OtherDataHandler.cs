@@ -154,7 +154,10 @@ internal sealed class OtherDataHandler
     {
         try
         {
-            var files = await new DatabaseSearch(programs: question.Programs).FindAsync(question.Cluster, cancellationToken);
+            var files = await new DatabaseSearch(programs: question.Programs).FindAsync(
+                question.Cluster,
+                cancellationToken
+            );
             var (name, control) = (Agreement.NameOf(files) ?? "", ControlFile.Of(files));
             if (question.Yes is { } yes && yes.Data == name)
                 _agreementOf(question.Database).Store(yes);

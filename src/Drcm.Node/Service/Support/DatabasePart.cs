@@ -60,7 +60,9 @@ internal sealed partial record DatabasePart(string Name, DatabaseFiles? Files, s
         using var timeout = new CancellationTokenSource(SearchTimeout);
         try
         {
-            var files = await Task.Run(() => new DatabaseSearch(programs: row.Programs).FindAsync(row.Cluster, timeout.Token))
+            var files = await Task.Run(() =>
+                    new DatabaseSearch(programs: row.Programs).FindAsync(row.Cluster, timeout.Token)
+                )
                 .WaitAsync(timeout.Token);
             // A host may have a cluster of that name for another purpose.
             return File.Exists(files.OwnSettings)

@@ -13,7 +13,13 @@ public static class UpgradeDatabase
 {
     /// <summary>Whether the text is the configuration in force, with that cluster and programs for the database.</summary>
     /// <param name="canonical">See <see cref="CanonicalText"/>.</param>
-    public static bool HasOnlyNewRow(ClusterState state, string database, string cluster, string programs, string canonical)
+    public static bool HasOnlyNewRow(
+        ClusterState state,
+        string database,
+        string cluster,
+        string programs,
+        string canonical
+    )
     {
         var (definition, row) = (state.Definition!, RowIn(state.Definition!, database));
         if (row is null || row.Cluster == cluster)

@@ -68,11 +68,16 @@ public sealed class KeepalivedMeaningTests
     [Fact]
     public void Import_VirtualServers_AreKeptWordForWordAndCheckedOnEveryNode()
     {
-        var cluster = Import($"{Instance("")}{Server} static_routes {{ }}", Instance("") + Server.Replace("    ", "\t"));
+        var cluster = Import(
+            $"{Instance("")}{Server} static_routes {{ }}",
+            Instance("") + Server.Replace("    ", "\t")
+        );
 
         Assert.EndsWith($"keepalived.conf(5)\n{Server}\n", cluster.Balancer, StringComparison.Ordinal);
         var definition = Read(cluster);
-        Assert.All(definition.Nodes, n => Assert.Contains(new ResourceId(ResourceKind.Service, "lvs"), n.HomeResources));
+        Assert.All(definition.Nodes, n =>
+            Assert.Contains(new ResourceId(ResourceKind.Service, "lvs"), n.HomeResources)
+        );
         Assert.Equal("service drcm-lvs", Assert.Single(definition.Checks).Target);
         Assert.Equal(["check:lvs"], cluster.Resources[0].Related("with"));
     }
@@ -81,7 +86,10 @@ public sealed class KeepalivedMeaningTests
     public void Import_VirtualServerOfOneNode_AppliesOnlyThere() =>
         Assert.EndsWith(
             $"{Server}\n@n2 virtual_server fwmark 1 {{\n@n2 lb_kind DR }}\n",
-            Import(Instance("") + Server, $"{Instance("")}{Server}\nvirtual_server fwmark 1 {{\nlb_kind DR }}").Balancer,
+            Import(
+                Instance("") + Server,
+                $"{Instance("")}{Server}\nvirtual_server fwmark 1 {{\nlb_kind DR }}"
+            ).Balancer,
             StringComparison.Ordinal
         );
 

@@ -64,7 +64,12 @@ public sealed class PacemakerMeaningTests
 
     [Theory]
     [InlineData("pgsqlms", "15/main", "pgdata=/etc/postgresql/15/main", "datadir=/srv/shop")]
-    [InlineData("pgsqlms", "15/main", "pgdata=/srv/x", "start_opts=-c config_file=/etc/postgresql/15/main/postgresql.conf")]
+    [InlineData(
+        "pgsqlms",
+        "15/main",
+        "pgdata=/srv/x",
+        "start_opts=-c config_file=/etc/postgresql/15/main/postgresql.conf"
+    )]
     [InlineData("pgsqlms", "/var/lib/pgsql/data")]
     [InlineData("pgsql", "16/shop", "config=/etc/postgresql/16/shop/postgresql.conf", "rep_mode=sync")]
     [InlineData("pgsql", "/srv/shop", "pgdata=/srv/shop/", "pgctl=/usr/pgsql-16/bin/pg_ctl", "node_list=n1 n2 n3")]
@@ -87,7 +92,11 @@ public sealed class PacemakerMeaningTests
         );
 
         Assert.Equal(data, Read(cluster).Resources.OfType<PostgresDefinition>().Single().Cluster);
-        Assert.Contains("shop, postgres:shop, ip:writer, nodes=n1 n2 n3\n", cluster.Render(""), StringComparison.Ordinal);
+        Assert.Contains(
+            "shop, postgres:shop, ip:writer, nodes=n1 n2 n3\n",
+            cluster.Render(""),
+            StringComparison.Ordinal
+        );
         Assert.Equal(["postgres:shop", "the"], cluster.Left.Select(l => l.Split(' ')[0]));
     }
 
@@ -169,17 +178,21 @@ public sealed class PacemakerMeaningTests
             + $"<instance_attributes>{string.Concat(pairs)}</instance_attributes></primitive>";
     }
 
-    private static ImportedCluster Import(string resources, string constraints = "", int nodes = 3, string fences = "true") =>
-        PacemakerImport.Of(Cib(resources, constraints, nodes, fences), "192.0.2.1 n1\n192.0.2.2 n2\n192.0.2.3 n3\n");
+    private static ImportedCluster Import(
+        string resources,
+        string constraints = "",
+        int nodes = 3,
+        string fences = "true"
+    ) => PacemakerImport.Of(Cib(resources, constraints, nodes, fences), "192.0.2.1 n1\n192.0.2.2 n2\n192.0.2.3 n3\n");
 
     private static string Cib(string resources, string constraints = "", int nodes = 3, string fences = "true") =>
         $"""
-        <cib><configuration>
-        <crm_config><cluster_property_set>
-          <nvpair name="stonith-enabled" value="{fences}"/>
-        </cluster_property_set></crm_config>
-        <nodes>{string.Concat(Enumerable.Range(1, nodes).Select(k => $"<node uname='n{k}'/>"))}</nodes>
-        <resources>{resources}</resources><constraints>{constraints}</constraints>
-        </configuration></cib>
-        """;
+            <cib><configuration>
+            <crm_config><cluster_property_set>
+              <nvpair name="stonith-enabled" value="{fences}"/>
+            </cluster_property_set></crm_config>
+            <nodes>{string.Concat(Enumerable.Range(1, nodes).Select(k => $"<node uname='n{k}'/>"))}</nodes>
+            <resources>{resources}</resources><constraints>{constraints}</constraints>
+            </configuration></cib>
+            """;
 }

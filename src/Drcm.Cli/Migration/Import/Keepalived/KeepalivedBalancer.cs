@@ -76,7 +76,8 @@ internal sealed class KeepalivedBalancer(
         var tracked = lines.Where(e => e.Name == "FILE_CHECK").Select(e => e.Find("track_file")?.Value).ToHashSet();
         return entries
             .Where(e =>
-                e.Name is Server or "virtual_server_group" or "SSL" || (e.Name == "track_file" && tracked.Contains(e.Value))
+                e.Name is Server or "virtual_server_group" or "SSL"
+                || (e.Name == "track_file" && tracked.Contains(e.Value))
             )
             .Select(e => Kept(e, ""));
     }
@@ -123,7 +124,9 @@ internal sealed class KeepalivedBalancer(
     private void AddRows()
     {
         // A node without the checker serves nobody, whatever its other checks say.
-        var hasWeights = cluster.Checks.Exists(c => c.Options.Any(o => o.StartsWith("weight=", StringComparison.Ordinal)));
+        var hasWeights = cluster.Checks.Exists(c =>
+            c.Options.Any(o => o.StartsWith("weight=", StringComparison.Ordinal))
+        );
         var check = new ImportedCheck(
             cluster.FreeCheck("lvs"),
             $"service {LoadBalancer.Unit}",

@@ -125,7 +125,12 @@ internal static class KeepalivedFile
 
         Piece Cut()
         {
-            var piece = new Piece([.. words.Select(w => w.Text)], number, offset + words[0].Start, offset + words[^1].End);
+            var piece = new Piece(
+                [.. words.Select(w => w.Text)],
+                number,
+                offset + words[0].Start,
+                offset + words[^1].End
+            );
             words.Clear();
             return piece;
         }

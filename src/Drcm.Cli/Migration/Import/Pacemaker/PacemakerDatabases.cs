@@ -123,7 +123,11 @@ internal sealed partial class PacemakerDatabases(ImportedCluster cluster)
     {
         var isPreference = IsPrimary(location["role"]) && CibScore.Of(location["score"]) > 0;
         var attributes = location.Attributes.Where(a => a.Name != "role" || !isPreference);
-        return new(location.Name, [.. attributes.Select(a => a.Name == "rsc" ? (a.Name, group) : a)], location.Children);
+        return new(
+            location.Name,
+            [.. attributes.Select(a => a.Name == "rsc" ? (a.Name, group) : a)],
+            location.Children
+        );
     }
 
     /// <summary><c>VERSION/NAME</c> if PostgreSQL has its settings where Debian puts them, otherwise the data

@@ -68,7 +68,10 @@ internal sealed class PacemakerImport
     }
 
     private CibElement? PairOf(string property) =>
-        _configuration.All("cluster_property_set").SelectMany(s => s.Children).FirstOrDefault(p => p["name"] == property);
+        _configuration
+            .All("cluster_property_set")
+            .SelectMany(s => s.Children)
+            .FirstOrDefault(p => p["name"] == property);
 
     /// <summary>The value of a property that is converted.</summary>
     private string? Property(string name)

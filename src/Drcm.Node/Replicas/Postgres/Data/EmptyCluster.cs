@@ -44,7 +44,10 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         var search = new DatabaseSearch(debian, programs);
         if (Path.IsPathRooted(cluster))
             return IsEmpty(cluster)
-                ? new EmptyCluster(cluster, await search.VersionForAsync(cluster, cancellationToken), cluster) { Search = search }
+                ? new EmptyCluster(cluster, await search.VersionForAsync(cluster, cancellationToken), cluster)
+                {
+                    Search = search,
+                }
                 : null;
         var version = int.TryParse(cluster.Split('/')[0], out var major) ? major : 0;
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
@@ -57,7 +60,9 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
             cancellationToken
         );
         var isChosen = FileFacts.Of(settings)?.User != 0 && data != DebianData + cluster;
-        return IsEmpty(data) ? new EmptyCluster(cluster, version, data) { Search = search, IsChosenByAccount = isChosen } : null;
+        return IsEmpty(data)
+            ? new EmptyCluster(cluster, version, data) { Search = search, IsChosenByAccount = isChosen }
+            : null;
     }
 
     /// <exception cref="DatabaseException">It cannot be created.</exception>

@@ -104,7 +104,12 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             context.Slots().Physical.IsEmpty ? null : "Reset each consumer of a physical slot, such as Barman.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
-        return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()], Programs: places.Programs);
+        return new UpgradeFacts(
+            places.Cluster,
+            [.. warnings.OfType<string>()],
+            [.. tasks.OfType<string>()],
+            Programs: places.Programs
+        );
     }
 
     /// <param name="said">The output of <c>pgbackrest version</c>.</param>
@@ -214,7 +219,10 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     /// that is searched is the same for all versions.</summary>
     private async Task<string?> WhyNoProgramsAsync(CancellationToken cancellationToken)
     {
-        var program = Path.Combine(new DatabaseSearch(programs: places.Programs).ProgramsOf(places.Version), "pg_upgrade");
+        var program = Path.Combine(
+            new DatabaseSearch(programs: places.Programs).ProgramsOf(places.Version),
+            "pg_upgrade"
+        );
         var said = File.Exists(program)
             ? await places.NewPrograms().RunAsync("pg_upgrade", ["--version"], VersionTimeout, cancellationToken)
             : "";
