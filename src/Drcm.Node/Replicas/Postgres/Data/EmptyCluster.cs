@@ -22,7 +22,7 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     private bool IsChosenByAccount { get; init; }
 
     /// <summary>Finds the programs.</summary>
-    public required DatabaseSearch Search { get; init; }
+    public DatabaseSearch Search { get; private init; } = new();
 
     /// <summary>What is missing, for messages.</summary>
     public string Name => Data.Length > 0 ? Data : $"the PostgreSQL cluster {Cluster}";
