@@ -75,7 +75,7 @@ holders() {
     local k
     for k in 1 2 3; do ! prints " $address/" on $k ip -o address || printf %s $k; done
 }
-is_held_elsewhere() { [[ $(holders) == [123] && $(holders) != "$1" ]]; }
+is_held_elsewhere() { [[ $(holders) == [!$1] ]]; }
 has_ended() { ! kill -0 "$1"; }
 
 until_settled() {
@@ -94,6 +94,9 @@ change() {
     "wait_$program" >/dev/null 2>&1 &
     waiting=$!
     background+=("$waiting")
+    # After a crash, drcm resets only connections that the owner has reported (docs/faults.md).
+    until_true 10 'the waiting client has connected' prints " $address:" on "$old" ss -Htn state established
+    sleep 2
     for k in 1 2 3; do
         ((k == old)) || on $k timeout $patience sh -c "until $passes; do [ ! -e /run/over ] || exit; sleep 0.05; done
             from=\$(date +%s%3N); until ip -o address | grep -qF ' $address/'; do sleep 0.02; done

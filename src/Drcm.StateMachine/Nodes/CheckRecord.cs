@@ -14,7 +14,8 @@ public readonly record struct CheckResult(ShownText? Why, bool IsEnd = false)
 /// again.</summary>
 public sealed class CheckRecord(CheckDefinition check)
 {
-    /// <summary>Each new reason is an event in the log. So the time before the next one doubles.</summary>
+    /// <summary>Each new reason is an event in the log. So the time before the next one doubles. A role fails
+    /// for ever on most nodes, and keeps its first reason.</summary>
     private static readonly TimeSpan ReasonPause = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan ReasonPauseMax = TimeSpan.FromMinutes(10);
@@ -68,6 +69,7 @@ public sealed class CheckRecord(CheckDefinition check)
             Turn(why, now);
         else if (
             why is not null
+            && !Check.IsRole
             && Report is { Why: not "" } known
             && known.Why != why
             && now - _reason.At >= _reason.Pause

@@ -60,6 +60,16 @@ public sealed class CheckRecordTests
         Assert.Equal(("reason 30", false), (_record.Report?.Why, _record.IsSettled));
     }
 
+    [Fact]
+    public void Take_RoleOnAReplica_TellsOnlyTheFirstReason()
+    {
+        var role = new CheckRecord(Row(fall: 1, rise: 1) with { IsRole = true });
+
+        var told = Enumerable.Range(1, 60).Where(at => role.Take(new($"after {at} ms"), TimeSpan.FromSeconds(at)));
+
+        Assert.Equal([1], told.ToArray());
+    }
+
     /// <summary>Its unit runs again already, so no news would ever come.</summary>
     [Fact]
     public void Take_EndThatIsOver_AsksForAnotherLook()
