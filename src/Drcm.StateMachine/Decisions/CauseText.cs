@@ -45,6 +45,7 @@ internal static class CauseText
             CauseCode.Standby => Sentences.Standby(cause.Owner),
             CauseCode.Trouble => Sentences.Troubled(cause.Owner),
             CauseCode.Maintenance => $"{cause.Owner} is in maintenance",
+            CauseCode.OldCopy => $"{cause.Owner} lacks the newest files",
             CauseCode.Link => LinkFaults.Of(cause.Owner, cause.Of, (LinkFault)cause.Amount),
             CauseCode.Check =>
                 $"{cause.Of} {(cause.Of.Contains(' ', StringComparison.Ordinal) ? "are" : "is")} bad on {cause.Owner}",
@@ -88,6 +89,7 @@ internal static class CauseText
             or CauseCode.Trouble
             or CauseCode.Link
             or CauseCode.Check
+            or CauseCode.OldCopy
             or CauseCode.Maintenance => $"{Clause(cause)}: {owner} stops {slots}, then {target} starts {them}",
             CauseCode.Failback => $"{target} can take {cause.Of} home, and it fails back at once: {home}",
             CauseCode.DelayedFailback =>

@@ -88,4 +88,8 @@ public enum CauseCode
     /// <summary>The owner has lost the role <see cref="Cause.Of"/>, which <see cref="Cause.Target"/> has now, or no
     /// single node.</summary>
     Role,
+
+    /// <summary>The primary is on a node that lacks the newest files of its group. Only a reason for a handover: never
+    /// stored.</summary>
+    OldCopy,
 }

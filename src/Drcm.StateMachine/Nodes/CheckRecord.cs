@@ -8,6 +8,9 @@ namespace Drcm.StateMachine.Nodes;
 public readonly record struct CheckResult(ShownText? Why, bool IsEnd = false)
 {
     public static CheckResult Good => default;
+
+    /// <summary>A server has answered with an error, other than that it is not available yet.</summary>
+    public bool IsError { get; init; }
 }
 
 /// <summary>Whether one check is good on this node: a single bad look does not make it bad, nor a single good one good

@@ -1,5 +1,6 @@
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Leases.KeepAlive;
+using Drcm.StateMachine.Leases.KeepAlive.Reports;
 using Drcm.StateMachine.Leases.Solo;
 using Drcm.StateMachine.Reconciliation;
 using Drcm.StateMachine.State;
@@ -52,8 +53,9 @@ internal sealed class Leaving(
         effects.Note("shutting down: handing over what other nodes can take");
     }
 
+    /// <param name="own">This node's latest report.</param>
     /// <returns>True: from now on this node stops its resources itself.</returns>
-    public bool BeginsToClose(TimeSpan now, ClusterState state)
+    public bool BeginsToClose(TimeSpan now, ClusterState state, NodeReport? own)
     {
         if (!HasBegun || _isOver)
             return false;
@@ -64,7 +66,7 @@ internal sealed class Leaving(
             _progressAt = now;
         }
         var timeout = pair.MayStart(now) ? DeadAfter(state) * HandoverTimeout : DeadAfter(state);
-        if (IsClosing || !((held.Count == 0 && IsReplicaKnown(state)) || now - _progressAt > timeout))
+        if (IsClosing || !((held.Count == 0 && IsKnownToLeave(state, own)) || now - _progressAt > timeout))
             return false;
         var stopping = held.Where(s => s.Phase is not (SlotPhase.Assigned or SlotPhase.Started)).ToArray();
         if (stopping.Length > 0)
@@ -109,7 +111,18 @@ internal sealed class Leaving(
         state.Definition?.Nodes.Any(n => n.Id == options.Self) == false
         && !state.Slots.Values.Any(s => s.Owner == options.Self);
 
-    private bool IsReplicaKnown(ClusterState state) => IsRemoved(state) || IsOnStandby(state);
+    private bool IsKnownToLeave(ClusterState state, NodeReport? own) =>
+        IsRemoved(state) || (IsOnStandby(state) && !HoldsUpCommits(state, own));
+
+    /// <summary>The log gets no event for the shutdown of a node on an operator's standby. So the node waits until
+    /// commits no longer wait for its replicas, which stop with the host.</summary>
+    private bool HoldsUpCommits(ClusterState state, NodeReport? own) =>
+        IsOfHost
+        && state.Level >= FeatureLevel.Sixth
+        && state.Nodes[options.Self] is { Standby: StandbyKind.Operator, Status: NodeStatus.Up }
+        && own?.Databases.Any(replica =>
+            state.Databases.GetValueOrDefault(replica.Database)?.List.Copies.Contains(replica.Copy) == true
+        ) == true;
 
     private bool IsOnStandby(ClusterState state) =>
         state.Nodes.TryGetValue(options.Self, out var self)

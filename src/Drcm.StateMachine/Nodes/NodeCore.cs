@@ -165,7 +165,7 @@ public partial class NodeCore
         Reconcile(now);
         Report(now);
         _leader.Step(now);
-        if (_leaving.BeginsToClose(now, State))
+        if (_leaving.BeginsToClose(now, State, _reported))
             Reconcile(now);
         _leaving.End(now, State, IsLeading);
         Flush();

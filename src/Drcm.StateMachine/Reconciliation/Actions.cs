@@ -50,8 +50,14 @@ public sealed record ActionRequest(
     /// </summary>
     public bool IsAfterEnd { get; init; }
 
+    /// <summary>For a start: an operator moves the resource, and it goes back if this fails.</summary>
+    public bool MayGoBack { get; init; }
+
     /// <summary>For a stop: all resources that this node is giving up, and that may still be here.</summary>
     public ImmutableArray<ResourceId> Leaving { get; init; } = [];
+
+    /// <summary>For a stop: the node keeps the resource, and starts it again.</summary>
+    public bool IsRestart => Limit is null && !Leaving.Contains(Resource.Id);
 }
 
 public enum ActionOutcome

@@ -79,6 +79,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The log has promoted this node's replica of the database.</summary>
     public bool IsPromoted { get; set; }
 
+    /// <summary>See <see cref="ActionRequest.MayGoBack"/>.</summary>
+    public bool MayGoBack { get; set; }
+
     /// <summary>The resource's stop also ends the database server, because an operator or a job has stopped the
     /// database.</summary>
     public bool EndsServer { get; set; }

@@ -355,6 +355,7 @@ public partial class Reconciler
         resource.Action = new ActionRequest(++_lastActionId, kind, resource.Here, slot, token, reason)
         {
             Limit = limit,
+            MayGoBack = resource.MayGoBack,
             IsFirstTry = resource.FailuresInRow == 0,
             IsAfterEnd = kind == ActionKind.Monitor && resource.HasEnded,
             IsAlone = kind != ActionKind.Look && (resource.Here.IsExclusive || resource.UsesExclusive),

@@ -292,6 +292,7 @@ public partial class Reconciler
         var logged = slots.Where(s => s.Id.Resource == resource.Id).Sum(s => s.Failures.GetValueOrDefault(_self));
         resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, logged, input.Now);
         resource.IsPromoted = isWanted && IsPromoted(resource.Id, input.State);
+        resource.MayGoBack = isWanted && PlannedMoves.MayGoBack(input.State, slot!);
         resource.EndsServer = !isWanted && resource.Id.Kind.IsDatabase() && Stops.EndsServers(input.State, resource.Id);
         if (isWanted)
             resource.GoesOn = false;

@@ -141,7 +141,7 @@ internal static class EveryKey
             application:worker, status_program={program} status, restart=always, stop_at_boot=yes
             ip:web, {AddressOptions}, with=check:answers, exclusive=yes, migration_threshold=3, failback=auto
             [CM_CHECKS]
-            answers, {program}, check_interval=60
+            answers, {program}, check_interval=60, expect=all
             [CM_REPLICATION]
             files, ip:web, {directory}/files, mirror, every=1, key={directory}/key, port={port}
             more, ip:web, {directory}/more, copy, owners=name, exclude=*.tmp, via=beta:127.0.0.22

@@ -97,7 +97,7 @@ internal sealed class NamedByCause
             ),
             CauseCode.Original => _after.Nodes[cause.Target!.Value].OriginalSince is not null,
             CauseCode.Retired => slot.IsRetired,
-            CauseCode.Maintenance => false,
+            CauseCode.Maintenance or CauseCode.OldCopy => false,
             CauseCode.Redefined or CauseCode.Unlisted or CauseCode.Inactive or CauseCode.Witness => slot.Token
                 < _after.ConfiguredAt,
         };

@@ -253,8 +253,12 @@ internal sealed partial class Replicator
         var (state, files) = (await Links.ReadState(), handover.Files);
         using var timeout = new CancellationTokenSource(files.Handover + ReportTimeout, _time);
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        var targets = TargetsOf(state, handover);
+        // A push notes the stop too. Without that note, files that this node has since renamed would count as lost.
+        foreach (var copy in targets.IsEmpty ? _history.Records.All(CopyName.Of(files)) : [])
+            copy.Stopping(handover.Token, TimeProvider.System.GetUtcNow().UtcTicks);
         await Task.WhenAll(
-            TargetsOf(state, handover)
+            targets
                 .Select(to =>
                     files.Row is null
                         ? RunScriptAsync(state, files, to, handover.Left(to), limited.Token)

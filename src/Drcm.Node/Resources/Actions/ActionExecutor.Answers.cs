@@ -19,7 +19,8 @@ internal sealed partial class ActionExecutor
     public AnswerMonitor Answers { get; init; } = new();
 
     /// <summary>A start or monitor has succeeded only if the resource answers. One that has just been started gets
-    /// <c>start_timeout</c> for that. Its monitor runs meanwhile, so that a crash does not cost that time.</summary>
+    /// <c>start_timeout</c> for that. Its monitor runs meanwhile, so that a crash does not cost that time. Neither
+    /// do errors in a planned move, unless cm.cfg sets that time: the former node could serve the clients.</summary>
     /// <param name="result">That of the script.</param>
     private async Task<ActionResult> AwaitAnswerAsync(
         ActionRequest request,
@@ -35,13 +36,19 @@ internal sealed partial class ActionExecutor
         {
             while (
                 result.Outcome == ActionOutcome.Succeeded
-                && await Answers.WhyNotAsync(resource, cancellationToken) is { } why
+                && await Answers.CheckAsync(resource, cancellationToken) is { Why: { } why } bad
             )
             {
-                if (!isStarting || Stopwatch.GetElapsedTime(began) >= resource.StartTimeout.Time)
+                var when =
+                    !isStarting ? ""
+                    : Stopwatch.GetElapsedTime(began) >= resource.StartTimeout.Time
+                        ? $"after start_timeout ({Words.Seconds(resource.StartTimeout)}), "
+                    : bad.IsError && request.MayGoBack && resource.StartTimeout.IsOpen
+                        ? "in a planned move without start_timeout, "
+                    : null;
+                if (when is not null)
                 {
                     _unanswered[resource.Id] = true;
-                    var when = isStarting ? $"after start_timeout ({Words.Seconds(resource.StartTimeout)}), " : "";
                     return new ActionResult(request.Id, ActionOutcome.Failed, when + why) { IsUnanswered = true };
                 }
                 var seen = await MonitorAsync(request, cancellationToken);

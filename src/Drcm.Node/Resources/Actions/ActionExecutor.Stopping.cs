@@ -48,7 +48,7 @@ internal sealed partial class ActionExecutor
         var result = await (Connections?.StopAsync(request.Resource, request.Token, ByScriptAsync) ?? ByScriptAsync());
         // Ends all groups at once: a stop has one time limit, however many processes are left.
         var grace = request.Limit is null ? LeftoverGrace : TimeSpan.Zero;
-        var left = groups.Of(request.Resource.Id);
+        var left = groups.Of(request.Resource.Id, isKept: request.IsRestart);
         var died = await Task.WhenAll(
             left.Select(g => ProcessGroups.KillAndWaitEmptyAsync(g, grace, LeftoverLimit, cancellationToken))
         );

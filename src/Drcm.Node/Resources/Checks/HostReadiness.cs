@@ -92,7 +92,7 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
 
         async Task<UnfitReport?> AskAsync(ResourceDefinition row)
         {
-            var why = await monitor.WhyNotAsync(row, cancellationToken);
+            var why = (await monitor.CheckAsync(row, cancellationToken)).Why;
             monitor.Forget(row.Id);
             return why is null
                 ? null

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Syntax;
+using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Resources.Probes;
 
@@ -33,28 +34,28 @@ internal sealed class AnswerMonitor
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Called on any thread when an answer is missing, once for each successful
-    /// <see cref="WhyNotAsync"/>.</summary>
+    /// <see cref="CheckAsync"/>.</summary>
     public Action<ResourceId>? Missed { get; set; }
 
     /// <summary>Asks for the time of two questions, so that one lost answer is no failure. After an answer, it keeps
     /// asking in the background.</summary>
-    /// <returns>What was wrong with the last question; null: the resource answers, or need not.</returns>
-    public async Task<string?> WhyNotAsync(ResourceDefinition resource, CancellationToken cancellationToken)
+    /// <returns>The result of the last question; good: the resource answers, or need not.</returns>
+    public async Task<CheckResult> CheckAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
         Forget(resource.Id);
         if (resource.Answers.Length == 0)
-            return null;
+            return CheckResult.Good;
         var began = Stopwatch.GetTimestamp();
-        for (var pause = PauseFirst; await AskAsync(resource, cancellationToken) is { } why; )
+        for (var pause = PauseFirst; await AskAsync(resource, cancellationToken) is { Why: not null } bad; )
         {
             // A pause of this host may have used up the time of the first question. A timer may end one early.
             if (pause > PauseFirst && Stopwatch.GetElapsedTime(began) + PauseFirst >= LimitOf(resource) * 2)
-                return why;
+                return bad;
             await Task.Delay(pause, cancellationToken);
             pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
         }
         _ = FollowAsync(_followed[resource.Id] = new Followed(resource));
-        return null;
+        return CheckResult.Good;
     }
 
     /// <summary>A corrected option also counts for a start that is still waiting for an answer.</summary>
@@ -72,17 +73,17 @@ internal sealed class AnswerMonitor
         do await Task.Delay(Interval, CancellationToken.None);
         while (
             _followed.GetValueOrDefault(id) == followed
-            && await AskAsync(followed.Resource, CancellationToken.None) is null
+            && await AskAsync(followed.Resource, CancellationToken.None) is { Why: null }
         );
         if (_followed.TryRemove(KeyValuePair.Create(id, followed)))
             Missed?.Invoke(id);
     }
 
-    private async Task<string?> AskAsync(ResourceDefinition resource, CancellationToken cancellationToken)
+    private async Task<CheckResult> AskAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
         // The reader of cm.cfg has refused everything that cannot be parsed. A later release may have written the log.
         if (CheckTarget.OfAnswers(_inForce.GetValueOrDefault(resource.Id, resource.Answers)) is not { } target)
-            return null;
+            return CheckResult.Good;
         var names = _names.GetOrAdd(target.Host!, _ => new NameLookup { KeepsAddresses = true });
         using Probe probe =
             target.Kind == CheckKind.Http ? new HttpProbe(new Uri(target.Of), names) : new TcpProbe(target.Of, names);
@@ -90,12 +91,12 @@ internal sealed class AnswerMonitor
         limit.CancelAfter(LimitOf(resource));
         try
         {
-            return (await probe.CheckAsync(limit.Token)).Why;
+            return await probe.CheckAsync(limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var asked = target.Kind == CheckKind.Http ? new Uri(target.Of).AbsoluteUri : target.Of;
-            return $"{Secrets.Shown(asked)} does not answer within {Words.Seconds(LimitOf(resource))}";
+            return new($"{Secrets.Shown(asked)} does not answer within {Words.Seconds(LimitOf(resource))}");
         }
     }
 

@@ -71,7 +71,12 @@ internal sealed class HttpProbe(Uri url, NameLookup? names = null) : Probe
                 cancellationToken
             );
             if ((int)answer.StatusCode >= 400)
-                return new CheckResult($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
+                {
+                return new CheckResult($"{url.AbsoluteUri} answers {(int)answer.StatusCode}")
+                {
+                    IsError = answer.StatusCode != HttpStatusCode.ServiceUnavailable,
+                };
+            }
             await ReadAsync(answer.Content, cancellationToken);
             return CheckResult.Good;
         }

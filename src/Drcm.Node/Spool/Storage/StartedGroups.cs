@@ -45,12 +45,17 @@ internal sealed class StartedGroups
     }
 
     /// <summary>The process groups that a stop has to end: all except those of stop scripts.</summary>
-    public IReadOnlyList<ProcessGroup> Of(ResourceId resource) =>
-        [.. All(resource).Where(g => g.Work != GroupWork.Stop).Select(g => g.Group)];
+    /// <param name="isKept">The node keeps the resource, so its pushes go on.</param>
+    public IReadOnlyList<ProcessGroup> Of(ResourceId resource, bool isKept = false) =>
+        [
+            .. from g in All(resource)
+            where g.Work != GroupWork.Stop && !(isKept && g.Work == GroupWork.Push)
+            select g.Group,
+        ];
 
     /// <summary>Actions whose script has not ended, of this or an earlier incarnation.</summary>
     public IReadOnlyList<StartedGroup> AtWork(ResourceId resource) =>
-        [.. All(resource).Where(g => g.Work != GroupWork.Job && ProcessGroups.IsLed(g.Group))];
+        [.. All(resource).Where(g => !g.IsBeside && ProcessGroups.IsLed(g.Group))];
 
     /// <summary>Process groups in which the application runs. When these and their control groups are empty, it has
     /// stopped. None: it may run elsewhere.</summary>
@@ -71,7 +76,7 @@ internal sealed class StartedGroups
         var isKnown = Array.Exists(groups, g => g.IsHome);
         lock (_lock)
             isKnown |= application.Equals(_livingInGroups.GetValueOrDefault(application.Id));
-        return isKnown && groups.All(g => g.Work is GroupWork.Job or GroupWork.Stop || ControlGroups.IsEmpty(g.Group));
+        return isKnown && groups.All(g => g.IsBeside || g.Work == GroupWork.Stop || ControlGroups.IsEmpty(g.Group));
     }
 
     public void Remember(ResourceId resource, ProcessGroup group, GroupWork work = GroupWork.Job)
@@ -119,8 +124,8 @@ internal sealed class StartedGroups
         Changed?.Invoke();
     }
 
-    /// <summary>Drops the groups of a stopped resource. Remembers that the resource ran in its groups, also if an
-    /// earlier incarnation had started it.</summary>
+    /// <summary>Drops the groups of a stopped resource, except for running pushes. Remembers that the resource ran in
+    /// its groups, also if an earlier incarnation had started it.</summary>
     public void Forget(ResourceDefinition stopped)
     {
         lock (_lock)
@@ -129,7 +134,9 @@ internal sealed class StartedGroups
                 return;
             if (groups.Exists(g => g.IsHome))
                 _livingInGroups[stopped.Id] = stopped;
-            foreach (var ended in groups)
+            if (groups.FindAll(g => g.Work == GroupWork.Push && !ProcessGroups.IsEmpty(g.Group)) is [_, ..] pushes)
+                _groups[stopped.Id] = pushes;
+            foreach (var ended in groups.Where(g => g.Work != GroupWork.Push))
                 ControlGroups.Remove(ended.Group);
             Write();
         }

@@ -36,10 +36,7 @@ public static class DatabaseViews
         var seen = new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<ReportedReplica>()],
-            Parting =
-            [
-                .. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id),
-            ],
+            Parting = [.. nodes.Where(n => IsShuttingDown(view, n) || !listed.Contains(n.Id)).Select(n => n.Id)],
             Remote = [.. row.RemoteNodes],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
             WithoutCopy =
@@ -65,6 +62,11 @@ public static class DatabaseViews
         };
         return database is null ? seen : SetBack.Marked(database, seen);
     }
+
+    /// <summary>A node keeps an operator's standby through its shutdown, so then only its report tells.</summary>
+    private static bool IsShuttingDown(LeaderView view, NodeState node) =>
+        node.Standby == StandbyKind.Shutdown
+        || (node.Standby == StandbyKind.Operator && CurrentReports.Of(view, node) is { Report.IsLeaving: true });
 
     private static ReportedReplica? CopyOf(LeaderView view, NodeState node, string name) =>
         CurrentReports.Of(view, node)?.Report.Databases.FirstOrDefault(d => d.Database == name) is { } report

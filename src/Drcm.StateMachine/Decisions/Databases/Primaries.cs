@@ -1,4 +1,5 @@
 using Drcm.StateMachine.Commands;
+using Drcm.StateMachine.Decisions.Directories;
 using Drcm.StateMachine.Decisions.Placing;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
@@ -69,10 +70,7 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
                 StandbyKind.Operator => new Cause(CauseCode.Standby, node.Id),
                 StandbyKind.Trouble => new Cause(CauseCode.Trouble, node.Id),
                 StandbyKind.Shutdown => new Cause(CauseCode.Shutdown, node.Id),
-                StandbyKind.None => state.Slots.TryGetValue(topology.Id, out var slot)
-                && Maintenance.Bars(state, node.Id, slot)
-                    ? new Cause(CauseCode.Maintenance, node.Id)
-                    : null,
+                StandbyKind.None => WhyUnusable(node.Id, topology),
             },
         };
     }
@@ -188,6 +186,14 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         : IsRemote(database, node) ? $"{node} is a remote copy of {database.FullName} ([CM_OPTIONS])"
         : view.Reports.IsEmpty ? SwitchoverSuccessor.WhyNobody(database)
         : SwitchoverSuccessor.WhyNot(database, node, ReportOf(node, database.Name), IsFitNeighbour(database, node));
+
+    /// <summary>Why an active node with the primary cannot start the slot; null: it can.</summary>
+    private Cause? WhyUnusable(NodeId node, SlotTopology topology) =>
+        !state.Slots.TryGetValue(topology.Id, out var slot) ? null
+        : Maintenance.Bars(state, node, slot) ? new Cause(CauseCode.Maintenance, node)
+        : topology.Unit.Members.Any(member => state.Slots.GetValueOrDefault(member.Id)?.IsPlaced == true) ? null
+        : state.Directories.IsEmpty || new OldCopies(state, view).WhyStale(node, topology, slot) is null ? null
+        : new Cause(CauseCode.OldCopy, node);
 
     /// <summary>Whether the slots stay on a former primary until the next one serves, so that their address is on no
     /// host only for a moment. Members of other kinds need time to stop and start, so their unit does not wait.

@@ -44,7 +44,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             if (known.IsCompleteOn(node) || (copy.IsAccepted && isWanted))
                 continue;
             // That cancels the move. The last owner then comes first, if it can run the resource.
-            if (copy.HasMissedLastPush && isWanted)
+            if (copy.HasMissedLastPush && (isWanted || MayGoBack(known, unit)))
                 return Obstacle($"the last push of {row.Name} to {node} has failed", $"{node} has a complete copy");
             if (copy.IsOld && NewerThan(copy, known, unit) is { } newer)
             {
@@ -183,6 +183,16 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 && report.Slots.Any(slot => slot.Token == known.Token && slot.Phase == RunPhase.Started)
                 && report.Incarnation == state.Nodes[known.Writer].Incarnation
                 && !known.On(known.Writer).HasBooted;
+
+    /// <summary>A database has moved before the last push of a planned move, so no other node could come first. It has
+    /// to move again, to a node with all files.</summary>
+    private bool MayGoBack(DirectoryState known, Unit unit) =>
+        !unit.Databases.IsEmpty
+        && PlannedMoves.Open(state, unit) is not null
+        && known.Copies.Keys.Any(node =>
+            known.IsCompleteOn(node)
+            && state.Nodes.GetValueOrDefault(node) is { Status: NodeStatus.Up, Standby: StandbyKind.None }
+        );
 
     /// <summary>Other members of the unit may be free already. They must not go back to the owner meanwhile.</summary>
     private static bool AwaitsLastPush(ReplicatedFiles row) => row.Slot.Phase == SlotPhase.Revoked;

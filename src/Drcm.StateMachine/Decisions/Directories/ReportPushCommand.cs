@@ -44,7 +44,7 @@ internal static class ReportPushCommand
         state.Directories.GetValueOrDefault(push.Name)?.On(push.To);
 
     /// <summary>Whether the copy was current until this push, and the resource has not begun to move. A group with a
-    /// database has to follow its switchover, so a failure of the last push would come too late to keep it.</summary>
+    /// database would otherwise have to switch over twice.</summary>
     private static bool IsBeforeMove(ClusterState state, ReportPush push) =>
         CopyOf(state, push) is { IsBehind: false }
         && state.Slots.GetValueOrDefault(push.Slot)?.Phase == SlotPhase.Started

@@ -61,6 +61,14 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
         );
     }
 
+    /// <summary>A clause if the quorum needs voters that stand by. Scripts may patch several nodes at once.</summary>
+    public IEnumerable<string> BesideOthers(ImmutableArray<NodeId> nodes)
+    {
+        NodeId[] others = [.. Remaining(nodes).Where(n => state.Nodes[n].Standby == StandbyKind.Operator)];
+        if (!IsQuorumAtRisk(nodes) && IsQuorumAtRisk([.. nodes, .. others]))
+            yield return $"the standby of {Words.List(others)} announces a reboot too, and both would end the quorum";
+    }
+
     /// <summary>The nodes that have to hand their votes over before a reboot: those that are away, and the rebooted
     /// ones if that is not enough. Empty: that is not needed, or not possible.</summary>
     public ImmutableSortedSet<NodeId> Leavers(ImmutableArray<NodeId> nodes)

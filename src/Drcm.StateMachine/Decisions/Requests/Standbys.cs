@@ -14,7 +14,8 @@ internal static class Standbys
     {
         var until = command.End?.Until;
         var nodes = Find(plan, command.Node);
-        if (!command.IsForced && new Reboots(plan.State, command.Reports).Refused(command) is { } noQuorum)
+        var reboots = new Reboots(plan.State, command.Reports);
+        if (!command.IsForced && reboots.Refused(command) is { } noQuorum)
         {
             plan.Refuse(noQuorum);
             return;
@@ -28,7 +29,7 @@ internal static class Standbys
         if (changed is [])
         {
             if (!VoteHandovers.Order(plan, command))
-                RefuseRepeated(plan, placement, nodes);
+                RefuseRepeated(plan, placement, reboots, nodes);
             return;
         }
         var departures = changed.SelectMany(node => Departure.From(placement, node.Id)).ToArray();
@@ -37,6 +38,7 @@ internal static class Standbys
         [
             .. departures.SelectMany(departure => RisksOf(placement, departure, typed)),
             .. changed.SelectMany(node => placement.Board.Replicas.RisksOfStandby(placement, node.Id)),
+            new(null, [.. reboots.BesideOthers([.. nodes.Select(node => node.Id)])]),
         ];
         if (MoveRisks.Refused(risks, command) is { } risky)
         {
@@ -74,10 +76,10 @@ internal static class Standbys
     private static string Already(NodeState node) => $"{node.Id} stands by already";
 
     /// <summary>The code tells a script whether it may reboot the nodes.</summary>
-    private static void RefuseRepeated(Plan plan, Placement placement, NodeState[] nodes)
+    private static void RefuseRepeated(Plan plan, Placement placement, Reboots reboots, NodeState[] nodes)
     {
         ImmutableArray<NodeId> all = [.. nodes.Select(node => node.Id)];
-        string[] left = [.. all.SelectMany(node => Left(placement, node)), .. placement.Board.Replicas.WhyNeeded(all)];
+        string[] left = [.. all.SelectMany(node => Left(placement, node)), .. placement.Board.Replicas.WhyNeeded(all), .. reboots.BesideOthers(all)];
         foreach (var why in left)
             plan.Refuse(RefusalCode.NotEmpty, $"a reboot of {Words.List(all)} is not safe: {why}");
         foreach (var node in left is [] ? nodes : [])

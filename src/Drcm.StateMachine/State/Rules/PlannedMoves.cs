@@ -33,6 +33,10 @@ internal static class PlannedMoves
         && slot.IsPlacedOn(move.From)
         && state.Nodes[move.From].Standby == StandbyKind.Operator;
 
+    /// <summary>Whether the slot is about to start, and returns to the node that it has left if that fails.</summary>
+    public static bool MayGoBack(ClusterState state, SlotState slot) =>
+        slot is { Phase: SlotPhase.Assigned, Move: { } move } && move.From != slot.Owner && IsValid(state, move);
+
     /// <summary>The move of a slot that its owner is told to stop.</summary>
     public static PlannedMove? AtStop(ClusterState state, SlotState slot)
     {

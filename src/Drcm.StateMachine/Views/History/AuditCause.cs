@@ -76,7 +76,7 @@ public static class AuditCauses
         {
             CauseCode.Operator or CauseCode.Stop or CauseCode.Restart => AuditCause.Operator,
             CauseCode.Failures => AuditCause.Failures,
-            CauseCode.Standby or CauseCode.Maintenance => AuditCause.Standby,
+            CauseCode.Standby or CauseCode.Maintenance or CauseCode.OldCopy => AuditCause.Standby,
             CauseCode.Trouble => AuditCause.Trouble,
             CauseCode.Link => AuditCause.Link,
             CauseCode.Check or CauseCode.Role => AuditCause.Check,

@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
-/// <summary>A group with a database and a replicated directory. The switchover cannot be taken back, so the files have
-/// to go first.</summary>
+/// <summary>A group with a database and a replicated directory. The switchover comes before the stop of the other
+/// members, so the files have to go first.</summary>
 [Calm]
 public sealed class FilesBesidePostgresStories
 {
@@ -38,6 +38,28 @@ public sealed class FilesBesidePostgresStories
     }
 
     [Fact]
+    public async Task Standby_OnlyTheLastPushFails_TheDatabaseReturnsToTheNewestFiles()
+    {
+        Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, disks: Mount);
+        await shop.BeginAsync();
+        var stop = $"echo 2 >{Www}/b; until [ -e /run/go ]; do sleep 0.05; done";
+        await ShopCluster.RunAsync(shop[1], $"echo '{stop}' >/run/stop");
+        await ReplicateAsync(shop, "\n[CM_APPLICATIONS]\napp, root:root, true, sh /run/stop", ", application:app");
+
+        var standby = ShopCluster.RunAsync(shop[1], "! drcm node standby node1 --wait");
+        await UntilThePrimaryHasStoppedAsync(shop);
+        await RemountAsync(shop, "ro");
+        await ShopCluster.RunAsync(shop[1], "touch /run/go");
+        await standby;
+
+        await shop.UntilAsync("the group runs", s => s.Slots.All(l => l.IsRunning));
+        var promoted = (await shop.EventsAsync("database.promoted")).TakeLast(2).Select(e => e.Node);
+        Assert.Equal(["node2", "node1"], promoted);
+        Assert.All(await shop.EventsAsync("slot.assigned"), e => Assert.Equal("node1", e.Node));
+    }
+
+    [Fact]
     public async Task Shutdown_ThePushIsSlow_TheDatabaseMovesFirstAndAllFilesArrive()
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
@@ -49,11 +71,7 @@ public sealed class FilesBesidePostgresStories
         await SignalSshAsync(shop, "STOP");
 
         var ending = shop[1].TerminateAsync(Test);
-        await shop.Hosts.UntilAsync(
-            "the primary has stopped",
-            async _ => (await ClusterOfHosts.EventsAsync(shop[2], Test)).Any(e => e.Event == "database.takeover_begun"),
-            Test
-        );
+        await UntilThePrimaryHasStoppedAsync(shop);
         await SignalSshAsync(shop, "CONT");
         await ending;
 
@@ -76,6 +94,13 @@ public sealed class FilesBesidePostgresStories
         );
     }
 
+    private static Task UntilThePrimaryHasStoppedAsync(ShopCluster shop) =>
+        shop.Hosts.UntilAsync(
+            "the primary has stopped",
+            async _ => (await ClusterOfHosts.EventsAsync(shop[2], Test)).Any(e => e.Event == "database.takeover_begun"),
+            Test
+        );
+
     private static async Task SignalSshAsync(ShopCluster shop, string signal)
     {
         foreach (var daemon in shop.Hosts.Daemons.Skip(1))
@@ -88,7 +113,7 @@ public sealed class FilesBesidePostgresStories
             await ShopCluster.RunAsync(daemon, $"mount -o remount,{mode} {Www}");
     }
 
-    private static async Task ReplicateAsync(ShopCluster shop, string options = "")
+    private static async Task ReplicateAsync(ShopCluster shop, string options = "", string members = "")
     {
         await SyncHost.MakeKeysAsync(shop[1].Host, Test);
         foreach (var daemon in shop.Hosts.Daemons)
@@ -96,6 +121,7 @@ public sealed class FilesBesidePostgresStories
         await ShopCluster.RunAsync(shop[1], $"echo 1 >{Www}/a");
         var row = $"[CM_REPLICATION]\nwww, group:shop, {Www}, mirror, every=3600, key={SyncHost.Key}\n";
         var text = ShopCluster.Configuration(ClusterTiming.Calm, $"sync=available{options}") + row;
+        text = text.Replace("postgres:shop, ip:shop", $"postgres:shop, ip:shop{members}", StringComparison.Ordinal);
         await ShopCluster.CommandAsync(shop[1], new ConfigApplyRequest(text));
         await shop.Hosts.UntilAsync(
             "a complete push",

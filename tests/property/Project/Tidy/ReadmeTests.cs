@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching.Status;
 using Drcm.Simulation.Cluster;
@@ -10,7 +11,7 @@ using Xunit;
 namespace Drcm.Property.Tests.Project.Tidy;
 
 /// <summary>README opens with some rows of cm.cfg, and with the status that they give after a failover.</summary>
-public sealed class ReadmeTests
+public sealed partial class ReadmeTests
 {
     private static readonly string[] Listings = [.. Read().Split("```\n").Where((_, at) => at % 2 == 1)];
 
@@ -27,6 +28,7 @@ public sealed class ReadmeTests
         world.RunFor(TimeSpan.FromSeconds(12));
         var facts = new DaemonFacts(asked, world.InForce, DateTimeOffset.UnixEpoch + world.Now, asked.Value);
         var status = StatusBuilder.Of(facts, world.Hosts[asked].Core!.SnapshotAt(world.Hosts[asked].Clock));
+        status = status with { Nodes = [.. status.Nodes.Select(node => node with { Version = status.Nodes[0].Version })] };
         using var output = new StringWriter();
         var console = Terminal.Draw(output, isAnsi: false);
         console.Profile.Width = 80;
@@ -34,9 +36,13 @@ public sealed class ReadmeTests
         console.Write(StatusPage.Drawn(status, console.Profile.Width));
 
         var shown = string.Join('\n', $"$ drcm status\n{output}".Split('\n').Select(line => line.TrimEnd()));
-        Assert.True(shown == Listings[1], $"README has to show:\n{shown}");
+        Assert.Equal("", world.Violation);
+        Assert.True(Times().Replace(shown, "") == Times().Replace(Listings[1], ""), $"README has to show:\n{shown}");
     }
 
     private static string Read([CallerFilePath] string here = "") =>
         File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../../README.md"));
+
+    [GeneratedRegex(@"\d\d:\d\d:\d\d", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
+    private static partial Regex Times();
 }

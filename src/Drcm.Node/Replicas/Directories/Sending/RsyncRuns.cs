@@ -15,11 +15,15 @@ namespace Drcm.Node.Replicas.Directories.Sending;
 /// <param name="Folder">Below <c>run_dir</c>, for lists of names and the sockets of ssh.</param>
 internal sealed record PushTools(NodeId Self, Func<string> Folder, StartedGroups Groups, ResourceLogs Logs)
 {
-    /// <summary>Runs a program that is killed when the resource stops, or by the guard if the daemon hangs. So a former
+    /// <summary>Runs a program that is killed when the resource leaves, or by the guard if the daemon hangs. So a former
     /// owner cannot overwrite the files of the new one.</summary>
     public async Task<ScriptResult> RunAsync(ScriptCall call, CancellationToken cancellationToken)
     {
-        var held = call with { IsAcquirer = true, OnStarted = group => Groups.Remember(call.Resource, group) };
+        var held = call with
+        {
+            IsAcquirer = true,
+            OnStarted = group => Groups.Remember(call.Resource, group, GroupWork.Push),
+        };
         var result = await new ScriptRunner().RunAsync(held, cancellationToken);
         Groups.Tidy(call.Resource);
         if (!result.Succeeded)

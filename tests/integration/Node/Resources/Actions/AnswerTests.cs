@@ -66,6 +66,30 @@ public sealed class AnswerTests : IDisposable
         Assert.Equal(ActionOutcome.Succeeded, (await start).Outcome);
     }
 
+    /// <summary>The server gives that answer until the monitor has run, and then a good one.</summary>
+    [Theory]
+    [InlineData(502, true, true, ActionOutcome.Failed)]
+    [InlineData(503, true, true, ActionOutcome.Succeeded)]
+    [InlineData(502, false, true, ActionOutcome.Succeeded)]
+    [InlineData(502, true, false, ActionOutcome.Succeeded)]
+    public async Task Start_AnswersWithErrors_FailsEarlyOnlyIfItMayGoBack(
+        int status,
+        bool mayGoBack,
+        bool isOpen,
+        ActionOutcome expected
+    )
+    {
+        using var server = new HttpCatcher();
+        var watched = _bench.Directory["watched"];
+        var web = Slow(watch: $"touch {watched}") with { Answers = server.Url, StartTimeout = new(Long, isOpen) };
+        var request = _bench.Request(web, ActionKind.Start) with { MayGoBack = mayGoBack };
+
+        var start = _bench.Actions.RunAsync(request, Test);
+        while (await Task.WhenAny(start, server.CatchAsync(File.Exists(watched) ? 200 : status)) != start) { }
+
+        Assert.Equal(expected, (await start).Outcome);
+    }
+
     [Fact]
     public async Task Ask_OptionIsCorrectedMeanwhile_UsesTheNewOne()
     {
@@ -79,7 +103,7 @@ public sealed class AnswerTests : IDisposable
             },
             new AnswerMonitor()
         );
-        var asked = monitor.WhyNotAsync(web, Test);
+        var asked = monitor.CheckAsync(web, Test);
 
         monitor.Follow(
             CmConfigReader
@@ -90,7 +114,7 @@ public sealed class AnswerTests : IDisposable
             }
         );
 
-        Assert.Null(await asked);
+        Assert.Null((await asked).Why);
         monitor.Forget(web.Id);
     }
 

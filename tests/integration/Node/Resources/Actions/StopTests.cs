@@ -36,6 +36,31 @@ public sealed class StopTests : IDisposable
         Assert.Contains("timed out", result.Detail, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Stop_BesideAPush_EndsItOnlyIfTheResourceLeaves(bool isLeaving)
+    {
+        var service = Service("true");
+        using var push = Process.Start("setsid", "sleep infinity");
+        try
+        {
+            await Wait.UntilAsync(() => File.ReadAllText($"/proc/{push.Id}/comm") == "sleep\n", Test);
+            var group = ProcessGroups.OfLeader(push.Id)!;
+            _bench.Groups.Remember(service.Id, group, GroupWork.Push);
+            var stop = _bench.Request(service, ActionKind.Stop) with { Leaving = isLeaving ? [service.Id] : [] };
+
+            await _bench.Actions.RunAsync(stop, Test);
+
+            Assert.Equal(isLeaving, ProcessGroups.IsEmpty(group));
+            Assert.Equal(isLeaving ? [] : [group], _bench.Groups.Of(service.Id));
+        }
+        finally
+        {
+            push.Kill();
+        }
+    }
+
     [Fact]
     public async Task Stop_ScriptForksAwayIntoASessionOfItsOwn_EndsAllTheSame()
     {
