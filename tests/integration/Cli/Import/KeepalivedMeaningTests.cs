@@ -31,6 +31,50 @@ public sealed class KeepalivedMeaningTests
             Import(Instance(first), Instance(second)).Resources[0].Options.Contains("failback=manual")
         );
 
+    [Theory]
+    [InlineData("nopreempt", true)]
+    [InlineData("nopreempt\nstate MASTER", false)]
+    [InlineData("", false)]
+    public void Import_WeightThatTheBackupIgnored_IsListed(string backup, bool isListed)
+    {
+        const string script = "vrrp_script ask {\nscript /bin/ask\nweight -20\n}\n";
+        const string tracks = "track_script { ask }\n";
+
+        var cluster = Import(script + Instance($"{tracks}priority 101"), script + Instance(tracks + backup));
+
+        Assert.Equal(isListed, cluster.Left.Any(l => l.Contains("alone moved nothing", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("/bin/ask", 1)]
+    [InlineData("curl -sf http://127.0.0.1:8008/primary", 1)]
+    [InlineData("pidof haproxy", 0)]
+    public void Import_ChecksThatMayLookForARole_NameTheKeyOnce(string command, int lines)
+    {
+        var text = $$"""
+            vrrp_script one { script "{{command}}" }
+            vrrp_script two { script "{{command}}" }
+            {{Instance("track_script {\none\ntwo\n}")}}
+            """;
+
+        Assert.Equal(lines, Import(text, text).Carried.Count(l => l.Contains("expect=one", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("label eth1:web", "eth1:web", false)]
+    [InlineData("dev eth2 label eth2:0", "eth2:0", false)]
+    [InlineData("dev eth2 label shop:front", "eth2", true)]
+    [InlineData("label front", "eth1", true)]
+    public void Import_Label_NeverChangesTheInterface(string words, string device, bool isListed)
+    {
+        var text = $"vrrp_instance web {{\ninterface eth1\nvirtual_ipaddress {{ 192.0.2.50/24 {words} }}\n}}\n";
+
+        var cluster = Import(text, text);
+
+        Assert.Equal(device, cluster.Resources[0].Values[2]);
+        Assert.Equal(isListed, cluster.Left.Any(l => l.StartsWith("label ", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Import_InstanceWithoutInterface_GuessesNone()
     {

@@ -176,6 +176,7 @@ internal sealed class KeepalivedImport
         foreach (var router in routers)
             Group(router.First, [router]);
         _tracks.Weigh();
+        _tracks.MentionRoles();
     }
 
     /// <summary>Addresses that keepalived moves together become a group. A single address needs none.</summary>
@@ -219,7 +220,7 @@ internal sealed class KeepalivedImport
             .SelectMany(f => f.Entries)
             .Where(e => isGroup && e.Name == SyncGroup && e.Value == owner.Value);
         var names = routers
-            .SelectMany(r => _tracks.Of(r.Name, [.. r.Members.Select(m => m.Entry)], isGroup ? null : r.Lead))
+            .SelectMany(r => _tracks.Of(r.Name, [.. r.Members.Select(m => m.Entry)], isGroup ? null : r.Tolerance))
             .Concat(_tracks.Of(owner.Value, [.. groups], lead: null));
         return string.Join(' ', names.Distinct()) is { Length: > 0 } checks ? [$"with={checks}"] : [];
     }
@@ -285,7 +286,7 @@ internal sealed class KeepalivedImport
         {
             block.Use();
             foreach (var address in block.Block)
-                SettleAddress(address);
+                SettleAddress(address, instance);
         }
         if (instance.Find("authentication") is { } authentication)
         {
@@ -299,11 +300,12 @@ internal sealed class KeepalivedImport
         }
     }
 
-    private static void SettleAddress(KeepalivedEntry address)
+    private static void SettleAddress(KeepalivedEntry address, KeepalivedEntry instance)
     {
         address.Use(address.Name);
         address.Use("dev", 2);
-        address.Use("label", 2);
+        if (KeepalivedInstance.LabelOf(address, instance) is not null)
+            address.Use("label", 2);
         if (address.After("scope") == "global")
             address.Use("scope", 2);
         var parts = address.Name.Split('/');

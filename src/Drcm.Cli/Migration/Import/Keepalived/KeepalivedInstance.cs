@@ -18,6 +18,10 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
     /// <summary>By how much the priority of the home node exceeds the next one.</summary>
     public int Lead => Members.Length < 2 ? 0 : Priority(Members[0].Entry) - Priority(Members[1].Entry);
 
+    /// <summary>The greatest weight that moves no address. A backup with nopreempt ignores the owner's priority.
+    /// </summary>
+    public int Tolerance => Members.Length > 1 && Members.Skip(1).All(m => Waits(m.Entry)) ? int.MaxValue : Lead;
+
     /// <summary>The addresses, each once. Nodes may use different interfaces for the same address.</summary>
     public IEnumerable<(string Address, string? Device)> Addresses =>
         Members
@@ -38,12 +42,10 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
                 )
             );
 
-    /// <summary>Only a higher priority takes an address back. keepalived ignores nopreempt together with
-    /// <c>state MASTER</c>. Only the node that would return decides.</summary>
+    /// <summary>Only a higher priority takes an address back. Only the node that would return decides.</summary>
     public ImmutableArray<string> Failback =>
-        Members.Length > 1 && Lead == 0 ? ["failback=manual"]
+        (Members.Length > 1 && Lead == 0) || Waits(First) ? ["failback=manual"]
         : First.Find("state")?.Value == "MASTER" ? []
-        : First.Find("nopreempt") is not null ? ["failback=manual"]
         : First.Find("preempt_delay") is { } delay ? [$"failback=delay={delay.Value}"]
         : [];
 
@@ -71,6 +73,17 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
         ];
     }
 
+    /// <summary>The label of an address; null: it has none that begins with its interface, as drcm's do.</summary>
+    public static string? LabelOf(KeepalivedEntry address, KeepalivedEntry instance) =>
+        address.After("label") is { } label && label.Split(':')[0] == DeviceOf(address, instance) ? label : null;
+
+    private static string? DeviceOf(KeepalivedEntry address, KeepalivedEntry instance) =>
+        address.After("dev") ?? instance.Find("interface")?.Value;
+
+    /// <summary>keepalived ignores nopreempt together with <c>state MASTER</c>.</summary>
+    private static bool Waits(KeepalivedEntry instance) =>
+        instance.Find("nopreempt") is not null && instance.Find("state")?.Value != "MASTER";
+
     private static bool IsSame(KeepalivedEntry a, KeepalivedEntry b) =>
         a.Value == b.Value
         || (
@@ -89,7 +102,5 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
         instance
             .Block.Where(e => AddressBlocks.Contains(e.Name))
             .SelectMany(e => e.Block)
-            .Select(e =>
-                (e.Name, e.After("dev"), e.After("label") ?? e.After("dev") ?? instance.Find("interface")?.Value)
-            );
+            .Select(e => (e.Name, e.After("dev"), LabelOf(e, instance) ?? DeviceOf(e, instance)));
 }

@@ -18,8 +18,7 @@ internal sealed class KeepalivedTracks(
 
     /// <param name="name">Name of the instance or sync group.</param>
     /// <param name="owner">The instance or sync group, as each file has it.</param>
-    /// <param name="lead">By how much the priority of the home node exceeds the next one; null: weights do not
-    /// count.</param>
+    /// <param name="lead">The greatest weight that moves nothing; null: weights do not count.</param>
     /// <returns>What <c>with</c> has to name.</returns>
     public ImmutableArray<string> Of(string name, ImmutableArray<KeepalivedEntry> owner, int? lead)
     {
@@ -52,6 +51,13 @@ internal sealed class KeepalivedTracks(
             var option = $"weight={(weight == 0 ? WeightMax : Math.Min(weight, WeightMax))}";
             cluster.Checks[cluster.Checks.IndexOf(check)] = check with { Options = check.Options.Add(option) };
         }
+    }
+
+    /// <summary>The import cannot know whether a script or a URL looks for a role.</summary>
+    public void MentionRoles()
+    {
+        if (cluster.Checks.Exists(c => CheckTarget.Parse(c.Target)?.Kind is CheckKind.Program or CheckKind.Http))
+            cluster.Carry("checks that should pass on all nodes; add expect=one to one that passes only on a primary");
     }
 
     /// <summary>An address follows the carrier of its own interface anyway, so that one needs no check.</summary>

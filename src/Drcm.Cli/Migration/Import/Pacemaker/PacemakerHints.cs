@@ -113,7 +113,8 @@ internal static class PacemakerHints
                     + "works (docs/checks.md)",
             { Name: "bundle" } => ": write the unit of systemd that runs the container into [CM_SERVICES]",
             _ => ": drcm promotes only PostgreSQL and DRBD; run it on one node at a time, with its data on a DRBD "
-                + "resource (docs/drbd.md)",
+                + "resource (docs/drbd.md). If it can elect its own primary, a check with expect=one lets the address "
+                + "follow (docs/checks.md)",
         };
 
     private static string Primitive(CibElement primitive) =>
