@@ -172,7 +172,7 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     {
         _cluster.Leave(
             "step 1: copy cm.cfg and .auth to every node, and run systemctl enable --now drcm there. "
-                + "drcm does not touch PostgreSQL before step 3"
+                + "drcm needs PostgreSQL 13 or newer, and does not touch it before step 3"
         );
         _cluster.Leave(
             $"step 2: take PostgreSQL out of the hands of {manager.Name}: "
