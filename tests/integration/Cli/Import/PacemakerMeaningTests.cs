@@ -161,16 +161,6 @@ public sealed class PacemakerMeaningTests
         Assert.StartsWith($"# {result.Errors.Split('\n')[0]}\n", result.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("ocf:heartbeat:VirtualDomain", true)]
-    [InlineData("ocf:heartbeat:Filesystem", false)]
-    public void Import_DrbdWithoutFileSystem_SaysToStay(string user, bool stays)
-    {
-        var disk = $"<master id='disk'>{Primitive("r0", "ocf:linbit:drbd", "drbd_resource=r0")}</master>";
-
-        Assert.Equal(stays, Import(disk + Primitive("user", user)).Objection is not null);
-    }
-
     private static ClusterDefinition Read(ImportedCluster cluster)
     {
         var file = CmConfigReader.Read(cluster.Render(""));

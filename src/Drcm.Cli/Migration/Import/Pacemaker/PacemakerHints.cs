@@ -103,8 +103,8 @@ internal static class PacemakerHints
                     + "(docs/checks.md)",
             _ when clone.All("primitive").FirstOrDefault(p => p["type"] == "drbd") is { } drbd =>
                 $": write drbd:{PacemakerResources.Peek(drbd, "drbd_resource")} as the source of its file system, "
-                    + "and drcm promotes it "
-                    + "(docs/drbd.md)",
+                    + "and drcm promotes it (docs/drbd.md). Without a file system, write a service that runs "
+                    + "drbdadm primary and secondary; that needs fencing",
             _ when clone.All("primitive").Any(p => p["type"] is "pgsql" or "pgsqlms") =>
                 ": write a row into [CM_POSTGRES] instead, and run drcm postgres init on the primary: "
                     + "its replicas stay (docs/postgresql.md)",

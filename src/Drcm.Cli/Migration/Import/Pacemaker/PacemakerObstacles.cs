@@ -14,12 +14,11 @@ internal static class PacemakerObstacles
     public static string? Of(CibElement configuration)
     {
         var promotable = configuration.All("clone", "master").Where(IsPromotable).SelectMany(c => c.All()).ToHashSet();
-        var hasMounts = configuration.All("primitive").Any(p => p["type"] == "Filesystem");
         string[] reasons =
         [
             .. configuration
                 .All("primitive")
-                .GroupBy(p => Why(p, promotable.Contains(p), hasMounts), p => p.Id)
+                .GroupBy(p => Why(p, promotable.Contains(p)), p => p.Id)
                 .Where(g => g.Key is not null)
                 .Select(g => $"{g.Key} ({string.Join(", ", g)})"),
         ];
@@ -32,13 +31,12 @@ internal static class PacemakerObstacles
     public static bool NeedsLocks(CibElement primitive) =>
         OfLocks.Contains(primitive["type"]) || PacemakerResources.Peek(primitive, "fstype") is "gfs2" or "ocfs2";
 
-    private static string? Why(CibElement primitive, bool isPromotable, bool hasMounts) =>
+    private static string? Why(CibElement primitive, bool isPromotable) =>
         primitive["type"] switch
         {
             _ when NeedsLocks(primitive) => "the lock manager of GFS2, OCFS2 and shared LVM needs Corosync",
             ['S', 'A', 'P', ..] => "SAP supports only certified cluster managers",
             _ when primitive["provider"] == "mssql" => "the agents of SQL Server need Pacemaker",
-            "drbd" when isPromotable && !hasMounts => "drcm promotes DRBD only to mount a file system",
             var type when isPromotable && !Promoted.Contains(type) => "drcm promotes only PostgreSQL and DRBD",
             _ when primitive.Peek(PacemakerDefaults.Meta, "allow-migrate") is "true" => "drcm has no live migration",
             _ => null,
