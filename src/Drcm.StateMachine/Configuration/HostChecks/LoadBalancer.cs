@@ -39,7 +39,7 @@ public static class LoadBalancer
         if (host.Stat(Program) is null)
             yield return Missing(Program, "install the package keepalived, and disable its own service");
         if (host.Stat(Settings) is null)
-            yield return Missing(Settings, "put it on one node, and run drcm config apply --with-files there");
+            yield return Missing(Settings, "put it on one node, and run drcm config apply FILE --with-files there");
 
         Diagnostic Missing(string path, string remedy) =>
             Diagnostic.Error(at, $"{path} is missing, and {service.Id} needs it", remedy) with

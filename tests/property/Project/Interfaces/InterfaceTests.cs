@@ -70,8 +70,8 @@ public sealed class InterfaceTests
                     .Where(w => !w.StartsWith("CAP_", StringComparison.Ordinal))
                     // PostgreSQL's own: a file in its data directory, and a variable of its programs.
                     .Where(w => w is not ("PG_VERSION" or "PGPASSWORD=" or "INCLUDE_DIR" or "INCLUDE_IF_EXISTS"))
-                    // A key in the files of systemd-networkd, and a field of the journal.
-                    .Where(w => w is not ("ADMIN_STATE=" or "INVOCATION_ID="))
+                    // A key in the files of systemd-networkd, a field of the journal, and a keyword of keepalived.
+                    .Where(w => w is not ("ADMIN_STATE=" or "INVOCATION_ID=" or "FILE_CHECK"))
                     // Those of other programs, which drcm only leaves out of a warning.
                     .Where(w =>
                         w
