@@ -258,21 +258,20 @@ internal sealed partial class Replicator
         foreach (var copy in targets.IsEmpty ? _history.Records.All(CopyName.Of(files)) : [])
             copy.Stopping(handover.Token, TimeProvider.System.GetUtcNow().UtcTicks);
         await Task.WhenAll(
-            targets
-                .Select(to =>
-                    files.Row is null
-                        ? RunScriptAsync(state, files, to, handover.Left(to), limited.Token)
-                        : PushAsync(
-                            state,
-                            files,
-                            OrderOf(state, files, to) with
-                            {
-                                Kind = PushKind.Last,
-                                Limit = handover.Left(to),
-                            },
-                            limited.Token
-                        )
-                )
+            targets.Select(to =>
+                files.Row is null
+                    ? RunScriptAsync(state, files, to, handover.Left(to), limited.Token)
+                    : PushAsync(
+                        state,
+                        files,
+                        OrderOf(state, files, to) with
+                        {
+                            Kind = PushKind.Last,
+                            Limit = handover.Left(to),
+                        },
+                        limited.Token
+                    )
+            )
         );
     }
 

@@ -71,7 +71,7 @@ internal sealed class HttpProbe(Uri url, NameLookup? names = null) : Probe
                 cancellationToken
             );
             if ((int)answer.StatusCode >= 400)
-                {
+            {
                 return new CheckResult($"{url.AbsoluteUri} answers {(int)answer.StatusCode}")
                 {
                     IsError = answer.StatusCode != HttpStatusCode.ServiceUnavailable,

@@ -79,7 +79,12 @@ internal static class Standbys
     private static void RefuseRepeated(Plan plan, Placement placement, Reboots reboots, NodeState[] nodes)
     {
         ImmutableArray<NodeId> all = [.. nodes.Select(node => node.Id)];
-        string[] left = [.. all.SelectMany(node => Left(placement, node)), .. placement.Board.Replicas.WhyNeeded(all), .. reboots.BesideOthers(all)];
+        string[] left =
+        [
+            .. all.SelectMany(node => Left(placement, node)),
+            .. placement.Board.Replicas.WhyNeeded(all),
+            .. reboots.BesideOthers(all),
+        ];
         foreach (var why in left)
             plan.Refuse(RefusalCode.NotEmpty, $"a reboot of {Words.List(all)} is not safe: {why}");
         foreach (var node in left is [] ? nodes : [])

@@ -28,7 +28,10 @@ public sealed partial class ReadmeTests
         world.RunFor(TimeSpan.FromSeconds(12));
         var facts = new DaemonFacts(asked, world.InForce, DateTimeOffset.UnixEpoch + world.Now, asked.Value);
         var status = StatusBuilder.Of(facts, world.Hosts[asked].Core!.SnapshotAt(world.Hosts[asked].Clock));
-        status = status with { Nodes = [.. status.Nodes.Select(node => node with { Version = status.Nodes[0].Version })] };
+        status = status with
+        {
+            Nodes = [.. status.Nodes.Select(node => node with { Version = status.Nodes[0].Version })],
+        };
         using var output = new StringWriter();
         var console = Terminal.Draw(output, isAnsi: false);
         console.Profile.Width = 80;
