@@ -29,16 +29,6 @@ internal static class DrcmCommand
     /// it.</summary>
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(30);
 
-    internal static GroupedHelp Help { get; } =
-        new(
-            ("See what runs, and why", "status why logs events audit ping"),
-            ("Run the cluster", "resource node maintenance cluster alerts"),
-            ("Replicated data", "postgres drbd sync aside"),
-            ("Set up and change", "config auth agents import"),
-            ("Try things out", "simulate drill demo"),
-            ("Support", "report log version")
-        );
-
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(
         string[] args,
@@ -47,8 +37,7 @@ internal static class DrcmCommand
         CancellationToken cancellationToken
     )
     {
-        if (args is ["help", .. var asked])
-            args = [.. asked, "--help"];
+        args = HelpPages.Translated(args);
         if (args is [LogCommand.AuditName, .. var words and ([] or [['-', ..], ..])] && terminal.Width > 0)
             args = [LogCommand.AuditName, $"--width={terminal.Width}", .. words];
         if (args is [LogCommand.Name or LogCommand.AuditName or LogCommand.CronExecName, ..])
@@ -83,6 +72,7 @@ internal static class DrcmCommand
             StatusCommand.Create(),
             WhyCommand.Create(),
             LogsCommand.Create(),
+            RunsHereCommand.Create(),
             SimulateCommand.Create(),
             DrillCommand.Create(),
             EventsCommand.Create(),
@@ -127,9 +117,11 @@ internal static class DrcmCommand
             VersionCommand.Create(),
             CompletionCommand.Create(Create),
             ManualCommand.Create(Create),
+            HelpPages.Create(),
         };
-        root.Options.OfType<HelpOption>().Single().Action = Help;
-        root.SetAction(Help.Invoke);
+        var help = new HelpPages();
+        root.Options.OfType<HelpOption>().Single().Action = help;
+        root.SetAction(help.Invoke);
         return root;
     }
 }

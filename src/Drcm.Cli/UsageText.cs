@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Drcm.Cli.Help.Completion;
 using Drcm.Cli.Migration.Import;
 using Drcm.StateMachine.Views.Protocol.Joining;
 
@@ -48,7 +49,7 @@ internal static class UsageText
             return ("a word too many stands before the token", "");
         if (path == "drcm status")
             return ($"unexpected argument '{word}'", $"for one resource or node, use drcm why {word}");
-        if (command.Subcommands.Count == 0)
+        if (!Visible(command).Any())
             return ($"unexpected argument '{word}'", $"put a value with blanks in quotes, and see {path} --help");
         if (ForeignWords.Remedy(ParentOf(command) is null ? path : command.Name, word) is { } remedy)
             return ($"there is no command {path} {word}", remedy);
@@ -101,6 +102,5 @@ internal static class UsageText
 
     private static Command? ParentOf(Command command) => command.Parents.OfType<Command>().FirstOrDefault();
 
-    private static string PathOf(Command command) =>
-        ParentOf(command) is { } parent ? $"{PathOf(parent)} {command.Name}" : "drcm";
+    private static string PathOf(Command command) => CommandTree.EntryOf(command).Path;
 }

@@ -247,6 +247,10 @@ public sealed class CommandTests
     [Theory]
     [InlineData("help", "Run the cluster:")]
     [InlineData("--help", "Run the cluster:")]
+    [InlineData("help --all", "postgres switchover")]
+    [InlineData("--help --all", "postgres switchover")]
+    [InlineData("node", "drcm node standby n1 --wait")]
+    [InlineData("sync begin --help", "--new-list")]
     [InlineData("help status", "--watch")]
     [InlineData("resource move --help", "--dry-run")]
     public async Task Help_AskedInAnyWay_IsPrinted(string words, string text)

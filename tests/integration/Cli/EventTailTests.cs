@@ -13,6 +13,21 @@ public sealed class EventTailTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    [Theory]
+    [InlineData("events --socket SOCKET", 2)]
+    [InlineData("events --node n2 --socket SOCKET", 1)]
+    [InlineData("events --node n2 --socket SOCKET tail", 1)]
+    [InlineData("events tail --node n2 --socket SOCKET", 1)]
+    public async Task Events_WithOrWithoutTail_PrintsTheLastEvents(string words, int lines)
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Past(FakeDaemon.Event(1, "node.up", "n1"), FakeDaemon.Event(2, "node.up", "n2"));
+
+        var result = await RunCommand.ToEndAsync([.. words.Split(' ').Select(w => w == "SOCKET" ? served.Path : w)], Token);
+
+        Assert.Equal((0, lines), (result.Exit, result.Output.Count(c => c == '\n')));
+    }
+
     [Fact]
     public async Task Follow_ConnectionLostInTheMiddleOfAnEntry_GoesOnWithEachEventOnce()
     {

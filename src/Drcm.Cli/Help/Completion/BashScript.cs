@@ -5,19 +5,22 @@ internal static class BashScript
 {
     private const string Head = """
         # bash completion for drcm: made by `drcm completion bash`
+        # Arguments: the word at the cursor, lists of drcm completion, fixed words.
         _drcm_offer() {
-            local word
-            case $1 in
-                files) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -f -- "$2") ;;
-                directories) compopt -o filenames; mapfile -t COMPREPLY < <(compgen -d -- "$2") ;;
-                nodes | resources | agents) mapfile -t COMPREPLY < <(compgen -W "$(drcm completion "$1" 2>/dev/null)" -- "$2") ;;
-                names) mapfile -t COMPREPLY < <(compgen -W "$(drcm completion nodes 2>/dev/null) $(drcm completion resources 2>/dev/null)" -- "$2") ;;
-                places) mapfile -t COMPREPLY < <(compgen -W "$(drcm completion places 2>/dev/null)" -- "$2") ;;
-                words) mapfile -t COMPREPLY < <(compgen -W "$3" -- "$2") ;;
+            local word words=${3-} cur=$1
+            case $2 in
+                files | directories)
+                    # In NODE=FILE, readline replaces only the file.
+                    [[ $COMP_WORDBREAKS == *=* ]] && cur=${cur##*=}
+                    compopt -o filenames 2>/dev/null
+                    mapfile -t COMPREPLY < <(compgen "-${2:0:1}" -- "$cur") ;;
+                *)
+                    for word in $2; do words+=" $(drcm completion "$word" 2>/dev/null)"; done
+                    mapfile -t COMPREPLY < <(compgen -W "$words" -- "$cur") ;;
             esac
             # Readline replaces only the part after the last colon.
-            [[ $2 == *:* && $COMP_WORDBREAKS == *:* ]] || return 0
-            for word in "${!COMPREPLY[@]}"; do COMPREPLY[word]=${COMPREPLY[word]#"${2%"${2##*:}"}"}; done
+            [[ $cur == *:* && $COMP_WORDBREAKS == *:* ]] || return 0
+            for word in "${!COMPREPLY[@]}"; do COMPREPLY[word]=${COMPREPLY[word]#"${cur%"${cur##*:}"}"}; done
         }
 
         _drcm() {
@@ -31,7 +34,7 @@ internal static class BashScript
         """;
 
     private const string AfterPaths = """
-                    *) [[ ${words[i]} == -* || ${words[i - 1]} == --* ]] || place=$((place + 1)) ;;
+                    *) [[ ${words[i]} == -?* ]] || place=$((place + 1)) ;;
                 esac
             done
             case "$path $previous" in
@@ -57,6 +60,9 @@ internal static class BashScript
         var script = new StringBuilder(Head);
         foreach (var entry in entries.Skip(1))
             script.Append($"            '{entry.Path}') path='{entry.Path}' place=0 ;;\n");
+        // The word after an option with a value is no argument.
+        foreach (var entry in entries.Where(e => WithValue(e).Any()))
+            script.Append($"            {Patterns(entry, WithValue(entry))}) i=$((i + 1)) ;;\n");
         script.Append(AfterPaths);
         foreach (var entry in entries)
             AddOptionValues(script, entry);
@@ -70,31 +76,31 @@ internal static class BashScript
     /// commands are not values.</summary>
     private static void AddOptionValues(StringBuilder script, CommandTree.Entry entry)
     {
-        foreach (var kind in entry.Options.Where(o => CommandTree.ValueName(o) is not null).GroupBy(ValueKinds.Of))
-        {
-            var patterns = string.Join(
-                " | ",
-                kind.SelectMany(CommandTree.Spellings).Select(s => $"'{entry.Path} {s}'")
-            );
-            script.Append($"        {patterns}) _drcm_offer {ValueKinds.Word(kind.Key)} \"$cur\"; return ;;\n");
-        }
+        foreach (var kind in WithValue(entry).GroupBy(ValueKinds.Of))
+            script.Append($"        {Patterns(entry, kind)}) {Offer(kind.Key)}; return ;;\n");
     }
 
     private static void AddWords(StringBuilder script, CommandTree.Entry entry)
     {
         var options = string.Join(' ', entry.Options.SelectMany(CommandTree.Spellings).Append("--help"));
-        script.Append(
-            $"        '{entry.Path}')\n            if [[ $cur == -* ]]; then _drcm_offer words \"$cur\" '{options}'; "
-                + "return; fi\n"
-        );
+        script.Append($"        '{entry.Path}')\n");
+        script.Append($"            if [[ $cur == -* ]]; then {Offer(new("", options))}; return; fi\n");
         var commands = string.Join(' ', entry.Subcommands.Select(c => c.Name));
         if (commands.Length > 0)
-            script.Append($"            if ((place == 0)); then _drcm_offer words \"$cur\" '{commands}'; fi\n");
-        for (var place = 0; place < entry.Command.Arguments.Count; place++)
-            script.Append(
-                $"            if ((place == {place})); "
-                    + $"then _drcm_offer {ValueKinds.Word(ValueKinds.At(entry.Command, place))} \"$cur\"; fi\n"
-            );
+            script.Append($"            if ((place == 0)); then {Offer(new("", commands))}; fi\n");
+        foreach (var (place, argument) in entry.Command.Arguments.Index())
+        {
+            var test = $"place {(argument.Arity.MaximumNumberOfValues > 1 ? ">=" : "==")} {place}";
+            script.Append($"            if (({test})); then {Offer(ValueKinds.Of(entry.Path, argument))}; fi\n");
+        }
         script.Append("            ;;\n");
     }
+
+    private static IEnumerable<Option> WithValue(CommandTree.Entry entry) =>
+        entry.Options.Where(o => CommandTree.ValueName(o) is not null);
+
+    private static string Patterns(CommandTree.Entry entry, IEnumerable<Option> options) =>
+        string.Join(" | ", options.SelectMany(CommandTree.Spellings).Select(s => $"'{entry.Path} {s}'"));
+
+    private static string Offer(ValueKind kind) => $"_drcm_offer \"$cur\" '{kind.Lists}' '{kind.Words}'";
 }

@@ -12,7 +12,35 @@ internal static class CommandTree
         /// <summary>The options of the command, without <c>--help</c> and <c>--version</c>.</summary>
         public IEnumerable<Option> Options =>
             Command.Options.Where(o => !o.Hidden && o.Name is not ("--help" or "--version"));
+
+        /// <summary>The options that its page describes. Those that select the daemon are described once.</summary>
+        public IEnumerable<Option> OwnOptions => Options.Where(o => !SocketArguments.IsCommon(o));
+
+        /// <summary>The command with the placeholders of its arguments.</summary>
+        public string Usage => string.Join(' ', Command.Arguments.Select(Placeholder).Prepend(Path));
+
+        private static string Placeholder(Argument argument) =>
+            (argument.Arity.MinimumNumberOfValues == 0 ? $"[{argument.Name}]" : argument.Name)
+            + (argument.Arity.MaximumNumberOfValues > 1 ? "..." : "");
     }
+
+    public static Entry EntryOf(Command command) =>
+        new(
+            command.Parents.OfType<Command>().FirstOrDefault() is { } parent
+                ? $"{EntryOf(parent).Path} {command.Name}"
+                : "drcm",
+            command
+        );
+
+    /// <summary>An option as help texts list it: <c>--lines, -n N</c>.</summary>
+    public static string Term(Option option) =>
+        $"{string.Join(", ", Spellings(option))} {ValueName(option)}".TrimEnd();
+
+    /// <summary>The description of an option, with its default value.</summary>
+    public static string Meaning(Option option) =>
+        option.HasDefaultValue && option.GetDefaultValue() is { } value and not (false or Array)
+            ? string.Create(CultureInfo.InvariantCulture, $"{option.Description} (default {(value is true ? "true" : value)})")
+            : option.Description ?? "";
 
     public static IEnumerable<Entry> Of(RootCommand root) => Below(new Entry("drcm", root));
 

@@ -17,14 +17,30 @@ internal static class CompletionCommand
             Shell("bash", "for bash; a package installs it", () => BashScript.Of(root())),
             Shell("zsh", "for zsh; a package installs it", () => ZshScript.Of(root())),
             Names("nodes", "nodenames in cm.cfg, one on a line", cluster => cluster.Nodes.Select(n => n.Id.Value)),
-            Names("resources", "resources in cm.cfg, one on a line", cluster =>
-                cluster.Resources.Select(r => r.Id.ToString())
+            Names("resources", "resources and groups in cm.cfg, one on a line", ResourceNames),
+            Names("databases", "nicknames in [CM_POSTGRES], one on a line", cluster =>
+                cluster.Resources.OfType<PostgresDefinition>().Select(r => r.Id.Nickname)
             ),
+            Names("disks", "DRBD resources in cm.cfg, one on a line", cluster =>
+                cluster.Resources.OfType<FilesystemDefinition>().Select(r => r.ReplicatedDisk).OfType<string>()
+            ),
+            Names("replications", "names in [CM_REPLICATION], one on a line", cluster =>
+                cluster.Replications.Select(row => row.Name)
+            ),
+            Names("checks", "checks in cm.cfg, one on a line", cluster => cluster.Checks.Select(check => check.Name)),
             Names("places", "nodenames and sites in cm.cfg, one on a line", cluster =>
                 cluster.Nodes.Select(n => n.Id.Value).Concat(new Sites(cluster.Nodes).Names.Select(SiteWord))
             ),
             Agents()
         );
+
+    /// <summary>Names with their kinds, and the nicknames that stand for one resource or one group.</summary>
+    private static IEnumerable<string> ResourceNames(ClusterDefinition cluster) =>
+        cluster
+            .Resources.Select(r => r.Id.ToString())
+            .Concat(cluster.Groups.SelectMany(group => new[] { group.Name, group.Nickname }))
+            .Concat(cluster.Resources.CountBy(r => r.Id.Nickname).Where(n => n.Value == 1).Select(n => n.Key))
+            .Distinct(StringComparer.Ordinal);
 
     private static string SiteWord(string name) => Sites.Prefix + name;
 

@@ -6,11 +6,11 @@ internal static class ZshScript
     private const string Head = """
         #compdef drcm
         # zsh completion for drcm: made by `drcm completion zsh`
-        _drcm_nodes() { local -a found; found=(${(f)"$(drcm completion nodes 2>/dev/null)"}); compadd -a found }
-        _drcm_resources() { local -a found; found=(${(f)"$(drcm completion resources 2>/dev/null)"}); compadd -a found }
-        _drcm_agents() { local -a found; found=(${(f)"$(drcm completion agents 2>/dev/null)"}); compadd -a found }
-        _drcm_places() { local -a found; found=(${(f)"$(drcm completion places 2>/dev/null)"}); compadd -a found }
-        _drcm_names() { _drcm_nodes; _drcm_resources }
+        _drcm_lists() {
+            local list; local -a found
+            for list in "$@"; do found+=(${(f)"$(drcm completion $list 2>/dev/null)"}); done
+            compadd -a found
+        }
 
 
         """;
@@ -37,7 +37,11 @@ internal static class ZshScript
             script.Append("    _arguments");
             AddOptions(script, entry);
             foreach (var argument in entry.Command.Arguments)
-                script.Append($" \\\n        {Quoted($":{argument.Name}:{Action(ValueKinds.Of(argument))}")}");
+            {
+                var repeats = argument.Arity.MaximumNumberOfValues > 1 ? "*" : "";
+                var action = Action(ValueKinds.Of(entry.Path, argument));
+                script.Append($" \\\n        {Quoted($"{repeats}:{argument.Name}:{action}")}");
+            }
             script.Append("\n}\n");
             return;
         }
@@ -48,7 +52,10 @@ internal static class ZshScript
                 + "            local -a commands=(\n"
         );
         foreach (var command in commands)
-            script.Append($"                {Quoted($"{command.Name}:{command.Description}")}\n");
+        {
+            var summary = CommandGuide.Of($"{entry.Path} {command.Name}")?.Summary ?? command.Description;
+            script.Append($"                {Quoted($"{command.Name}:{summary}")}\n");
+        }
         script.Append(
             "            )\n            _describe command commands ;;\n        argument)\n"
                 + "            case $line[1] in\n"
@@ -74,13 +81,11 @@ internal static class ZshScript
     private static string Action(ValueKind kind) =>
         kind switch
         {
-            ValueKind.File => "_files",
-            ValueKind.Directory => "_files -/",
-            ValueKind.Node => "_drcm_nodes",
-            ValueKind.Resource => "_drcm_resources",
-            ValueKind.NodeOrResource => "_drcm_names",
-            ValueKind.NodeOrSite => "_drcm_places",
-            ValueKind.Agent => "_drcm_agents",
+            { Lists: "files" } => "_files",
+            { Lists: "directories" } => "_files -/",
+            { Lists: not "", Words: "" } => $"{{_drcm_lists {kind.Lists}}}",
+            { Lists: not "" } => $"{{_drcm_lists {kind.Lists}; compadd {kind.Words}}}",
+            { Words: not "" } => $"({kind.Words})",
             _ => " ",
         };
 

@@ -19,9 +19,19 @@ internal static class DrcmPage
                     + "forwarded to the leader. config check, config template and demo need no daemon; "
                     + "log and audit read this node's disk."
             )
-            .Section("COMMANDS");
-        foreach (var entry in CommandTree.Of(root).Skip(1).Where(e => !e.Subcommands.Any() || e.Options.Any()))
-            Add(page, entry);
+            .Section("DAILY COMMANDS");
+        foreach (var (words, arguments) in CommandGuide.Daily.SelectMany(group => group.Commands))
+            page.Item($"drcm {words} {arguments}".TrimEnd(), CommandGuide.Of($"drcm {words}")!.Summary);
+        page.Section("COMMON OPTIONS").Text("All commands that ask the daemon accept these options.");
+        foreach (var option in SocketArguments.Common)
+            page.Item(CommandTree.Term(option), CommandTree.Meaning(option));
+        var entries = CommandTree.Of(root).ToDictionary(entry => entry.Path, StringComparer.Ordinal);
+        foreach (var (title, guides) in CommandGuide.Chapters)
+        {
+            page.Section(title.ToUpperInvariant());
+            foreach (var guide in guides)
+                Add(page, entries[$"drcm {guide.Words}"], guide);
+        }
         return page.Section("EXIT STATUS")
             .Item("0", "success")
             .Item("1", "refused or failed")
@@ -41,18 +51,12 @@ internal static class DrcmPage
             .ToString();
     }
 
-    private static void Add(Roff page, CommandTree.Entry entry)
+    private static void Add(Roff page, CommandTree.Entry entry, CommandGuide.Entry guide)
     {
-        var arguments = entry.Command.Arguments.Select(a =>
-            a.Arity.MinimumNumberOfValues == 0 ? $" [{a.Name}]" : $" {a.Name}"
-        );
-        page.Subsection(entry.Path + string.Concat(arguments)).Text(entry.Command.Description ?? "");
+        page.Subsection(entry.Usage).Text(entry.Command.Description ?? "").Example(string.Join('\n', guide.Examples));
         foreach (var argument in entry.Command.Arguments)
             page.Item(argument.Name, argument.Description ?? "");
-        foreach (var option in entry.Options)
-        {
-            var value = CommandTree.ValueName(option) is { } name ? $" {name}" : "";
-            page.Item(string.Join(", ", CommandTree.Spellings(option)) + value, option.Description ?? "");
-        }
+        foreach (var option in entry.OwnOptions)
+            page.Item(CommandTree.Term(option), CommandTree.Meaning(option));
     }
 }

@@ -14,10 +14,16 @@ internal static class SyncCommand
             "replicated directories ([CM_REPLICATION]): status, or push one now",
             Status(),
             Run(),
-            ListCommands.Begin(),
-            ListCommands.Push(),
-            ListCommands.End()
+            Hidden(ListCommands.Begin()),
+            Hidden(ListCommands.Push()),
+            Hidden(ListCommands.End())
         );
+
+    private static Command Hidden(Command command)
+    {
+        command.Hidden = true;
+        return command;
+    }
 
     private static Command Status()
     {

@@ -1,4 +1,5 @@
 using System.CommandLine.Help;
+using System.CommandLine.Invocation;
 using System.Text.Json;
 
 namespace Drcm.Cli.Shell.Connection;
@@ -12,8 +13,14 @@ internal static class CommandAction
         var command = new Command(name, description);
         foreach (var member in members)
             command.Add(member);
-        command.SetAction(parsed => new HelpAction().Invoke(parsed));
+        command.SetAction(PrintHelp);
         return command;
+    }
+
+    private static int PrintHelp(ParseResult parsed)
+    {
+        var help = parsed.RootCommandResult.Command.Options.OfType<HelpOption>().Single();
+        return ((SynchronousCommandLineAction)help.Action!).Invoke(parsed);
     }
 
     /// <summary>Adds the options that select a daemon, and an action that sends requests to it.</summary>

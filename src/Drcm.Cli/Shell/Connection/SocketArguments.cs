@@ -24,6 +24,20 @@ internal sealed class SocketArguments(bool hasConfig = true)
         HelpName = "PATH",
     };
 
+    /// <summary>The options, for the help page and the manual page that describe them once.</summary>
+    public static IEnumerable<Option> Common
+    {
+        get
+        {
+            var sample = new SocketArguments();
+            return [sample._config, sample._runDir, sample._socket];
+        }
+    }
+
+    /// <summary>False for an option that has the name of a common one, but a meaning of its own.</summary>
+    public static bool IsCommon(Option option) =>
+        Common.Any(common => (common.Name, common.Description) == (option.Name, option.Description));
+
     public void AddTo(Command command)
     {
         if (hasConfig)

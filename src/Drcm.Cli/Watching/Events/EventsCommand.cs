@@ -4,14 +4,14 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching.Events;
 
-/// <summary><c>drcm events tail</c>: the committed events, live.</summary>
+/// <summary><c>drcm events</c>: the committed events, live.</summary>
 internal static class EventsCommand
 {
     private const int DefaultLast = 20;
 
     public static Command Create()
     {
-        var tail = new Command("tail", "the newest committed events, with their reasons");
+        var events = new Command("events", "the last decisions of the cluster, with their reasons");
         var follow = new Option<bool>("--follow", "-f")
         {
             Description = "keep printing new events, also after a restart of the daemon",
@@ -45,8 +45,8 @@ internal static class EventsCommand
         };
         var json = new Option<bool>("--json") { Description = "one JSON object per line: docs/events.md" };
         foreach (var option in new Option[] { follow, last, since, until, after, resource, node, type, json })
-            tail.Options.Add(option);
-        tail.Asking(
+            events.Options.Add(option);
+        events.Asking(
             async (parsed, client, cancellationToken) =>
             {
                 var request = new EventsRequest(
@@ -68,7 +68,12 @@ internal static class EventsCommand
                 );
             }
         );
-        return new Command("events", "every decision of the cluster, with its reason") { tail };
+        // Both share their options, so that it does not matter whether one stands before or after "tail".
+        var tail = new Command("tail", "the same as drcm events") { Hidden = true, Action = events.Action };
+        foreach (var option in events.Options)
+            tail.Options.Add(option);
+        events.Add(tail);
+        return events;
     }
 
     private static async Task<int> PrintAsync(

@@ -58,17 +58,12 @@ internal static class LogsCommand
     /// </summary>
     private static ImmutableArray<string> Resources(ClusterStatus status, string name)
     {
-        var slots = status.Slots.Where(IsNamed).ToList();
+        var slots = status.Slots.Where(slot => SlotNames.Means(name, slot)).ToList();
         if (slots.Count == 0)
             slots = [.. status.Slots.Where(s => s.Kind is "service" or "ip" && Bare(s.Description) == Bare(name))];
         if (slots.Count == 0)
             throw Refusal(EventNamesKnown.Subject(new EventFilter(null, null, name), status)!);
         return [.. slots.Select(s => s.Resource).Distinct(StringComparer.Ordinal)];
-
-        bool IsNamed(SlotLine s) =>
-            new[] { s.Slot, s.Resource, s.Nickname, s.Group, GroupDefinition.NicknameIn(s.Group ?? "") }.Any(known =>
-                known == name
-            );
 
         static string Bare(string text) => text.Split(' ')[^1].Split(["/", ".service"], StringSplitOptions.None)[0];
     }

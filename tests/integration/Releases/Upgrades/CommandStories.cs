@@ -85,6 +85,15 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 0, "status --json"),
     ];
 
+    /// <summary>Commands that only this release's drcm has. They need no new request, so every daemon answers
+    /// them.</summary>
+    private static readonly (int Level, int Exit, string Words)[] WithEarlierRequests =
+    [
+        (1, 0, "runs-here app1"),
+        (1, 1, "runs-here app2"),
+        (1, 0, "events -n 5"),
+    ];
+
     /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to
     /// <c>status</c>.</summary>
     private static readonly string[] WithoutRequest =
@@ -121,7 +130,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
             .Select(w => string.Join(' ', w[1..^2]));
 
         Assert.All(known.Except(WithoutRequest), name =>
-            Assert.Contains(Commands, c => c.Words == name || c.Words.StartsWith($"{name} ", StringComparison.Ordinal))
+            Assert.Contains([.. WithEarlierRequests, .. Commands], c => c.Words == name || c.Words.StartsWith($"{name} ", StringComparison.Ordinal))
         );
     }
 
@@ -161,7 +170,7 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         var file = _files.Write("changed.cfg", $"# changed\n{text}");
 
         var wrong = new List<string>();
-        foreach (var (since, exit, words) in Commands)
+        foreach (var (since, exit, words) in drcm == RunProgram.Drcm ? WithEarlierRequests.Concat(Commands) : Commands)
         {
             var run = await _cluster.RunAsync(
                 1,

@@ -78,6 +78,7 @@ internal static class JsonFields
         ("drcm demo", DemoJson.Default.DemoResult),
         ("drcm drbd accept-loss", ControlJson.Default.CommandAnswer),
         ("drcm drill", DrillJson.Default.DrillReport),
+        ("drcm events", ControlJson.Default.EventLine),
         ("drcm events tail", ControlJson.Default.EventLine),
         ("drcm import drcm", ImportJson.Default.ExistingReport),
         ("drcm import drbd-reactor", ImportJson.Default.ImportReport),

@@ -1,5 +1,4 @@
 using Drcm.Cli;
-using Drcm.Cli.Help;
 using Drcm.Cli.Help.Completion;
 using Drcm.Cli.Migration.Import;
 using Xunit;
@@ -43,7 +42,7 @@ public sealed class UsageTextTests
     [InlineData("status --wach", "there is no option --wach; did you mean --watch?")]
     [InlineData("--json status", "--json stands before the command; write drcm status --json")]
     [InlineData("-v", "there is no option -v; see drcm --help")]
-    [InlineData("events --since 1h", "there is no option --since; did you mean drcm events tail --since?")]
+    [InlineData("alerts --until 18:00", "there is no option --until; did you mean drcm alerts silence --until?")]
     [InlineData(
         "events tail --since 2 hours ago",
         "unexpected argument 'hours'; put a value with blanks in quotes, and see drcm events tail --help"
@@ -73,21 +72,5 @@ public sealed class UsageTextTests
         Assert.All(ForeignWords.Table.SelectMany(row => row.Remedy.Split("drcm ").Skip(1)), rest =>
             Assert.Contains(paths, path => $"drcm {rest}".StartsWith(path, StringComparison.Ordinal))
         );
-    }
-
-    [Fact]
-    public void Help_OfDrcm_HasEachCommandOnceAndNoInnerWords()
-    {
-        var root = DrcmCommand.Create();
-
-        var parts = DrcmCommand
-            .Help.Of(root)
-            .Split(GroupedHelp.Others)
-            .Select(part => part.Split('\n').Where(l => l is [' ', ..]).Select(l => l.Trim().Split(' ')[0]))
-            .ToList();
-
-        Assert.Equivalent(root.Subcommands.Where(c => !c.Hidden).Select(c => c.Name), parts.SelectMany(p => p), true);
-        Assert.Contains("status", parts[0]);
-        Assert.DoesNotMatch(@"\blease|\bslot|cron-exec", DrcmCommand.Help.Of(root));
     }
 }
