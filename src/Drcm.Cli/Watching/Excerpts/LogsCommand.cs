@@ -1,3 +1,4 @@
+using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching.Excerpts;
@@ -9,7 +10,7 @@ internal static class LogsCommand
 
     public static Command Create()
     {
-        var name = new Argument<string>("RESOURCE") { Description = "a resource or a group" };
+        var name = new Argument<string>("RESOURCE") { Description = "a resource, a group, or a checked service" };
         var follow = new Option<bool>("--follow", "-f") { Description = "keep printing new lines, also after a move" };
         var lines = new Option<int?>("--lines", "-n")
         {
@@ -38,7 +39,8 @@ internal static class LogsCommand
                 var first = TimeArgument.Of("--since", parsed.GetValue(since));
                 var count = Count(parsed.GetValue(lines)) ?? (first is null ? DefaultLines : null);
                 var status = await client.StatusAsync(cancellationToken);
-                var request = new LogsRequest(Resources(status, parsed.GetValue(name)!), Since: first);
+                var names = await NamesAsync(client, status, parsed.GetValue(name)!, cancellationToken);
+                var request = new LogsRequest(names, Since: first);
                 var nodes = Nodes(status, parsed.GetValue(node));
                 var printer = new LogsPrinter(parsed.Terminal, client, request, nodes, parsed.GetValue(json));
                 return await parsed.Terminal.WhileReadAsync(
@@ -54,19 +56,49 @@ internal static class LogsCommand
             ? throw Refusal(new($"-n {asked} is out of range", $"use 0 to {NodeLogs.LinesMax}"))
             : asked;
 
-    /// <summary>The resources with that name, or in a group of that name; else those with that unit or address.
-    /// </summary>
-    private static ImmutableArray<string> Resources(ClusterStatus status, string name)
+    /// <summary>The resources with that name, or in a group of that name; else those with that unit or address; else
+    /// the checks.</summary>
+    private static async Task<ImmutableArray<string>> NamesAsync(
+        ControlClient client,
+        ClusterStatus status,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         var slots = status.Slots.Where(slot => SlotNames.Means(name, slot)).ToList();
         if (slots.Count == 0)
             slots = [.. status.Slots.Where(s => s.Kind is "service" or "ip" && Bare(s.Description) == Bare(name))];
-        if (slots.Count == 0)
-            throw Refusal(EventNamesKnown.Subject(new EventFilter(null, null, name), status)!);
-        return [.. slots.Select(s => s.Resource).Distinct(StringComparer.Ordinal)];
-
-        static string Bare(string text) => text.Split(' ')[^1].Split(["/", ".service"], StringSplitOptions.None)[0];
+        if (slots.Count > 0)
+            return [.. slots.Select(s => s.Resource).Distinct(StringComparer.Ordinal)];
+        return Checks(await DefinitionAsync(client, cancellationToken), name) is [_, ..] checks
+            ? checks
+            : throw Refusal(EventNamesKnown.Subject(new EventFilter(null, null, name), status)!);
     }
+
+    /// <summary>The checks with that name, or whose unit or process has it.</summary>
+    internal static ImmutableArray<string> Checks(ClusterDefinition? definition, string name) =>
+        [
+            .. from check in definition?.Checks ?? []
+            let isNamed = name == check.Name || name == check.Nickname
+            let isProgram = CheckTarget.Parse(check.Target) is { Kind: CheckKind.Service or CheckKind.Process }
+            where isNamed || (isProgram && Bare(check.Target) == Bare(name))
+            select check.Name,
+        ];
+
+    /// <returns>Null: the daemon has none, or is of a release whose state this drcm cannot read.</returns>
+    private static async Task<ClusterDefinition?> DefinitionAsync(ControlClient client, CancellationToken stop)
+    {
+        try
+        {
+            return (await client.StateAsync(stop)).ToState().Definition;
+        }
+        catch (Exception e) when (e is ControlException or StateSnapshotException)
+        {
+            return null;
+        }
+    }
+
+    private static string Bare(string text) => text.Split(' ')[^1].Split(["/", ".service"], StringSplitOptions.None)[0];
 
     private static string[] Nodes(ClusterStatus status, string? asked)
     {

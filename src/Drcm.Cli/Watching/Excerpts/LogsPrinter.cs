@@ -99,6 +99,9 @@ internal sealed class LogsPrinter(
         if (asJson)
             return JsonSerializer.Serialize(line, ControlJson.Default.LoggedLine);
         var resource = request.Resources is { Length: > 1 } ? $"{line.Resource}  " : "";
-        return $"{TimeText.Exact(line.At)}  {line.Node.PadRight(nodes.Max(n => n.Length))}  {resource}{line.Text}";
+        var head = $"{TimeText.Exact(line.At)}  {line.Node.PadRight(nodes.Max(n => n.Length))}  {resource}";
+        return terminal.Width > 0 && head.Length + line.Text.Length > terminal.Width
+            ? Wrapping.Fill(head, line.Text, 4, terminal.Width)
+            : head + line.Text;
     }
 }

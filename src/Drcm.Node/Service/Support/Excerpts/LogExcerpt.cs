@@ -31,24 +31,25 @@ internal sealed class LogExcerpt(NodeId self, ReportPlace place, DateTimeOffset?
             var names = kind.Select(resource => resource.ToString()).ToHashSet(StringComparer.Ordinal);
             var lines = BackwardLog.Lines(Path.Combine(place.Local.LogDir, kind.Key.LogFile()), cancellationToken);
             Add(
-                from entry in LogFormats.OfScripts(lines).TakeWhile(IsRecent)
+                from entry in LogFormats.OfScripts(lines).TakeWhile(IsRecent).Select(LogFormats.ForPeople).OfType<TimedEntry>()
                 let words = entry.Text.Split(' ', 2)
-                where names.Contains(words[0]) && !LogFormats.IsSilentMonitor(entry)
+                where names.Contains(words[0])
                 from line in LinesOf(words[0], "script", entry with { Text = words[^1] })
                 select line
             );
         }
     }
 
+    /// <param name="service">A service or a check, with its kind.</param>
     /// <param name="run">Of journalctl, with at most <see cref="NodeLogs.BytesMax"/> of output.</param>
-    public void AddJournal(ResourceId service, ScriptResult run)
+    public void AddJournal(string service, ScriptResult run)
     {
         var entries = LogFormats.OfJournal(Enumerable.Reverse(run.Output.Split('\n'))).ToList();
         if (!run.Succeeded)
             _notes.Add($"the journal of {service} cannot be read: {run.Summary}");
         else if (Encoding.UTF8.GetByteCount(run.Output) >= NodeLogs.BytesMax && entries.TrueForAll(IsRecent))
             _notes.Add($"only the newest {Words.Size(NodeLogs.BytesMax)} of the journal of {service} were read");
-        Add(entries.Where(IsRecent).SelectMany(entry => LinesOf(service.ToString(), "journal", entry)));
+        Add(entries.Where(IsRecent).SelectMany(entry => LinesOf(service, "journal", entry)));
     }
 
     /// <summary>Adds the messages of a database server about itself. Its files are read as their owner.</summary>

@@ -49,9 +49,17 @@ internal static partial class LogFormats
             throw new IOException("the lines of the server's log have no time; add %m to log_line_prefix");
     }
 
-    /// <summary>Whether an entry of a script is a monitor that has succeeded and printed nothing.</summary>
-    public static bool IsSilentMonitor(TimedEntry entry) =>
-        entry.More.All(string.IsNullOrWhiteSpace) && GoodMonitor().IsMatch(entry.Text);
+    /// <summary>An entry of a script without its fencing token, and without rsync's statistics. The log file has
+    /// both.</summary>
+    /// <returns>Null: a monitor or a push has succeeded, and printed nothing else.</returns>
+    public static TimedEntry? ForPeople(TimedEntry entry)
+    {
+        var isPush = entry.Text.Split(' ', 3) is [_, "push", _];
+        string[] more = [.. entry.More.Where(line => !isPush || !RsyncStatistic().IsMatch(line))];
+        return more.All(string.IsNullOrWhiteSpace) && GoodRoutine().IsMatch(entry.Text)
+            ? null
+            : new(entry.At, Token().Replace(entry.Text, "${head}:"), more);
+    }
 
     private static IEnumerable<TimedEntry> Entries(IEnumerable<string> lines, Func<string, DateTimeOffset?> timeOf)
     {
@@ -84,6 +92,16 @@ internal static partial class LogFormats
     )]
     private static partial Regex ServerTime();
 
-    [GeneratedRegex(@"^\S+ watch token .*\bexit 0 ", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex GoodMonitor();
+    [GeneratedRegex(@"^\S+ (watch|push) token .*\bexit 0 ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex GoodRoutine();
+
+    [GeneratedRegex(@"^(?<head>\S+ \S+) token \S+:", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Token();
+
+    [GeneratedRegex(
+        @"^ +((Number of|Total|Literal|Matched|File list) [a-z ]+:|sent|total size is) [0-9]",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
+    private static partial Regex RsyncStatistic();
 }

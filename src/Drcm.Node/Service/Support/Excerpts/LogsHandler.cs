@@ -86,6 +86,7 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
         var count = Math.Clamp(request.Last ?? NodeLogs.LinesMax, 0, NodeLogs.LinesMax);
         var excerpt = new LogExcerpt(self, place, request.Since, count);
         var steps = new List<Action> { () => excerpt.AddScripts(rows.Select(row => row.Id), stop) };
+        var hasJournal = Directory.Exists("/run/systemd/journal");
         await Readers.WaitAsync(stop);
         try
         {
@@ -93,16 +94,21 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
             foreach (var row in rows.Where(r => definition.Nodes.Any(n => n.Id == self && MayRun(n, r.Id))))
             {
                 stop.ThrowIfCancellationRequested();
-                if (row is ServiceDefinition { Unit: { } unit } && Directory.Exists("/run/systemd/journal"))
+                if (row is ServiceDefinition { Unit: { } unit } && hasJournal)
                 {
-                    var run = await new ScriptRunner().RunAsync(JournalCall(unit, request.Since, count), stop);
-                    excerpt.AddJournal(row.Id, run);
+                    var run = await new ScriptRunner().RunAsync(JournalCall(MatchesOf(unit), request.Since, count), stop);
+                    excerpt.AddJournal(row.Id.ToString(), run);
                 }
                 else if (row is PostgresDefinition database)
                 {
                     var part = await DatabasePart.FindAsync(database);
                     steps.Add(() => excerpt.AddServer(row.Id, part, stop));
                 }
+            }
+            foreach (var (check, matches) in hasJournal ? CheckedPrograms(definition, self, names) : [])
+            {
+                var run = await new ScriptRunner().RunAsync(JournalCall(matches, request.Since, count), stop);
+                excerpt.AddJournal(check, run);
             }
             // On a thread of its own: a slow disk must not hold up the few threads of the daemon's pool.
             return await Task.Factory.StartNew(
@@ -122,6 +128,33 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
         }
     }
 
+    /// <summary>The units and processes that the node checks, if the check is named or a named resource needs it.
+    /// </summary>
+    /// <returns>Each check with the arguments that select its lines in the journal.</returns>
+    internal static IEnumerable<(string Check, string[] Matches)> CheckedPrograms(
+        ClusterDefinition definition,
+        NodeId node,
+        ImmutableArray<string> names
+    )
+    {
+        var topology = Topology.Of(definition);
+        var slots = topology.InOrder.Where(slot => names.Contains(slot.Resource.Id.ToString())).ToList();
+        var needed = slots.SelectMany(slot => slot.Unit.Checks).Select(CheckDefinition.NameOf).Concat(names).ToList();
+        // The journal of a named service is read anyway.
+        var read = slots.Select(slot => (slot.Resource as ServiceDefinition)?.Unit).OfType<string>().Select(Bare).ToList();
+        return from check in topology.ChecksOn(node)
+            where needed.Contains(check.Name)
+            let target = CheckTarget.Parse(check.Target)
+            where target is { Kind: CheckKind.Service or CheckKind.Process }
+            let program = target.Value.Of
+            where !read.Contains(Bare(program))
+            select (check.Name, target.Value.Kind == CheckKind.Service ? MatchesOf(program) : [$"_COMM={program}"]);
+
+        static string Bare(string unit) => Path.GetExtension(unit) == ".service" ? Path.ChangeExtension(unit, null) : unit;
+    }
+
+    private static string[] MatchesOf(string unit) => [.. UnitsOf(unit).Select(name => $"--unit={name}")];
+
     private static bool MayRun(NodeDefinition node, ResourceId resource) =>
         node.HomeResources.Contains(resource) || node.Backups.Any(slot => slot.Resource == resource);
 
@@ -132,7 +165,7 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
             : [unit];
 
     /// <summary>With both <c>--since</c> and <c>--lines</c>, journalctl would print the oldest lines.</summary>
-    private ScriptCall JournalCall(string unit, DateTimeOffset? since, int count) =>
+    private ScriptCall JournalCall(string[] matches, DateTimeOffset? since, int count) =>
         new()
         {
             Resource = default,
@@ -148,10 +181,10 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
                 "--no-hostname",
                 "--output=short-unix",
                 "--all",
-                .. UnitsOf(unit).Select(name => $"--unit={name}"),
                 since is { } first && TimeProvider.System.GetUtcNow() - first < ShortTime
                     ? $"--since=@{first.ToUnixTimeSeconds()}"
                     : $"--lines={count + 1}",
+                .. matches,
             ],
         };
 }

@@ -44,7 +44,7 @@ public sealed record EventsRequest(
 ) : ControlRequest(ControlProtocol.Events);
 
 /// <summary>A request for the newest lines that resources have logged on one node.</summary>
-/// <param name="Resources">Each as <c>kind:nickname</c>.</param>
+/// <param name="Resources">Each as <c>kind:nickname</c>, or as <c>check:nickname</c>.</param>
 /// <param name="Node">Null: the node that is asked.</param>
 /// <param name="Last">The number of lines; null: as many as fit.</param>
 public sealed record LogsRequest(

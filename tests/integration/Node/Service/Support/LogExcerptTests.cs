@@ -5,6 +5,7 @@ using Drcm.Node.Service.Support;
 using Drcm.Node.Service.Support.Excerpts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
@@ -60,6 +61,57 @@ public sealed class LogExcerptTests : IDisposable
     }
 
     [Fact]
+    public void AddScripts_Pushes_ShowsErrorsWithoutStatisticsOrTokens()
+    {
+        const string statistics = """
+                Number of files: 3 (reg: 2, dir: 1)
+                Number of regular files transferred: 1
+                Total transferred file size: 5 bytes
+                Literal data: 5 bytes
+                Matched data: 0 bytes
+                File list generation time: 0.001 seconds
+                Total bytes sent: 156
+
+                sent 156 bytes  received 35 bytes  382.00 bytes/sec
+                total size is 10  speedup is 0.05
+            """;
+        var indented = statistics.Replace("\n\n", "\n    \n", StringComparison.Ordinal);
+        _files.Write(
+            Log,
+            $"{Head(1)} start token 24: exit 0 after 9 ms\n    Total users: 5\n"
+                + $"{Head(2)} push token 24: exit 0 after 9 ms\n{indented}\n"
+                + $"{Head(3)} push token 24: exit 23 after 9 ms\n    rsync: no space\n{indented}\n"
+        );
+
+        Assert.Equal(
+            ["start: exit 0 after 9 ms", "    Total users: 5", "push: exit 23 after 9 ms", "    rsync: no space"],
+            Texts(Read())
+        );
+    }
+
+    [Theory]
+    [InlineData("ip:web", "check:proxy --unit=haproxy, check:vpn _COMM=openvpn")]
+    [InlineData("check:proxy", "check:proxy --unit=haproxy")]
+    [InlineData("ip:mail", "")]
+    [InlineData("ip:web service:proxy", "check:vpn _COMM=openvpn")]
+    public void CheckedPrograms_OfResourcesOrChecks_AreThoseThatTheyNeed(string names, string journals) =>
+        Assert.Equal(
+            journals,
+            string.Join(
+                ", ",
+                LogsHandler.CheckedPrograms(Checked(), new("n1"), [.. names.Split(' ')]).Select(c => $"{c.Check} {c.Matches[0]}")
+            )
+        );
+
+    [Theory]
+    [InlineData("haproxy", "check:proxy")]
+    [InlineData("haproxy.service", "check:proxy")]
+    [InlineData("check:vpn", "check:vpn")]
+    [InlineData("nginx", "")]
+    public void Checks_NameOfACheckOrOfItsProgram_IsFound(string name, string checks) =>
+        Assert.Equal(checks, string.Join(' ', LogsCommand.Checks(Checked(), name)));
+
+    [Fact]
     public void Finish_SecretsAndTerminalCodes_AreRemoved()
     {
         _files.Write(Log, $"{Head(1)} refused \e[1mMark\e[0m3r\a\n{Head(2)} password=other\n");
@@ -113,6 +165,30 @@ public sealed class LogExcerptTests : IDisposable
             new(Start, [.. texts.Select(text => new LoggedLine(Start, "n1", "", "", $"{text}"))], true, []);
     }
 
+    private static ClusterDefinition Checked() =>
+        CmConfigReader
+            .Read(
+                """
+                [CM_SERVER]
+                [CM_IPADDRS]
+                web, 192.0.2.50, nodes=all
+                mail, 192.0.2.51, nodes=all
+                [CM_SERVICES]
+                proxy, haproxy, nodes=all
+                [CM_CHECKS]
+                proxy, service haproxy
+                vpn, process openvpn
+                page, http://127.0.0.1/
+                [CM_OPTIONS]
+                ip:web, with=check:proxy check:vpn check:page
+                [CM_NODE]
+                nodename = n1
+                hostname = n1
+                keep_alive_ip = 192.0.2.1
+                """
+            )
+            .Definition!;
+
     private static string Head(int second) => $"2027-01-01T00:00:{second:00}.000Z service:web";
 
     private static IEnumerable<string> Texts(NodeLogs logs) => logs.Lines.Select(line => line.Text);
@@ -130,7 +206,7 @@ public sealed class LogExcerptTests : IDisposable
         var place = new ReportPlace(_files.Write("cm.cfg", "fence = agent, password=Mark3r\n"), Local());
         var excerpt = new LogExcerpt(new("n1"), place, since, count);
         excerpt.AddScripts([Web], Test);
-        excerpt.AddJournal(Web, new(0, false, false, journal, TimeSpan.Zero));
+        excerpt.AddJournal(Web.ToString(), new(0, false, false, journal, TimeSpan.Zero));
         return excerpt.Finish(Test);
     }
 }

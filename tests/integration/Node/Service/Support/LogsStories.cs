@@ -18,6 +18,7 @@ public sealed class LogsStories : IDisposable
     public async Task Logs_ResourceRunsOnAnotherNode_ShowsItsOutput()
     {
         var text = _cluster.Text([1, 2, 3]).Replace(", touch ", ", echo hello; touch ", StringComparison.Ordinal);
+        text += "[CM_CHECKS]\nproxy, process haproxy\n";
         foreach (var node in new[] { 1, 2, 3 })
             _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
@@ -30,8 +31,9 @@ public sealed class LogsStories : IDisposable
 
         var shown = await _cluster.RunAsync(1, ["logs", "app2", "--since", "1h"], Test);
         var unknown = await _cluster.RunAsync(1, ["logs", "nothing"], Test);
+        var check = await _cluster.RunAsync(1, ["logs", "haproxy"], Test);
 
         Assert.Contains("  n2      hello", shown.Output + shown.Errors, StringComparison.Ordinal);
-        Assert.Equal((0, 2), (shown.Exit, unknown.Exit));
+        Assert.Equal((0, 2, 0), (shown.Exit, unknown.Exit, check.Exit));
     }
 }
