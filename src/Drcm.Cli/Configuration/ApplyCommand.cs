@@ -49,7 +49,7 @@ internal static class ApplyCommand
     )
     {
         var (isDryRun, waits, asJson, isSure) = choices;
-        var definition = await CheckAsync(terminal, path, CmConfigReader.Read(file));
+        var definition = Check(terminal, path, CmConfigReader.Read(file));
         var host = new LinuxHost();
         if (OcfCheck.WhyNotRun(definition, host) is { } whyNot)
             throw ControlException.Invalid(whyNot, "nothing was changed");
@@ -83,7 +83,7 @@ internal static class ApplyCommand
         if (isDryRun)
             return ShowDryRun(terminal, await client.ForecastAsync(request, cancellationToken), others, asJson);
         foreach (var other in others)
-            await terminal.Error.WriteLineAsync($"drcm: warning: {other}");
+            terminal.Complain($"drcm: warning: {other}");
         var plan = asJson ? null : await ShowPlanAsync(terminal, client, request, cancellationToken);
         // drcm node remove is the command that prepares, and has a warning of its own.
         if (choices.Prepare is null && plan is not { Refused.IsEmpty: false })
@@ -249,12 +249,12 @@ internal static class ApplyCommand
     }
 
     /// <exception cref="ControlException">The file has errors.</exception>
-    private static async Task<ClusterDefinition> CheckAsync(Terminal terminal, string path, CmConfigFile read)
+    private static ClusterDefinition Check(Terminal terminal, string path, CmConfigFile read)
     {
         var errors = 0;
         foreach (var finding in read.Diagnostics)
         {
-            await terminal.Error.WriteLineAsync(finding.Render(path));
+            terminal.Complain(finding.Render(path));
             if (finding.Severity == Severity.Error)
                 errors++;
         }
@@ -325,7 +325,7 @@ internal static class ApplyCommand
     private static void Ask(Terminal terminal, string warning, string agreed, bool isSure, bool losesNothing = true)
     {
         if (isSure || terminal.IsInputRedirected)
-            terminal.Error.WriteLine(warning);
+            terminal.Complain(warning);
         else
             Confirmation.Ask(terminal, "config apply", warning, "yes", agreed, "", losesNothing);
     }

@@ -90,7 +90,7 @@ internal static class EditCommand
         if (terminal.IsInputRedirected || !read.HasErrors)
             return false;
         foreach (var finding in read.Diagnostics)
-            terminal.Error.WriteLine(finding.Render(draft.Path));
+            terminal.Complain(finding.Render(draft.Path));
         terminal.Error.Write("Edit it again? [Y/n] ");
         return terminal.ReadAnswer()?.ToLowerInvariant() is "" or "y" or "yes"
             ? true
@@ -106,6 +106,6 @@ internal static class EditCommand
         if (text == basis.Text)
             File.Delete(draft.Path);
         else
-            terminal.Error.WriteLine($"Your text is kept as {draft.Path}; {use}.");
+            terminal.Complain($"Your text is kept as {draft.Path}; {use}.");
     }
 }

@@ -10,6 +10,17 @@ public sealed class LivePictureTests
     private static readonly (int Width, int Height) Size = (40, 4);
 
     [Fact]
+    public void Show_LineAsWideAsTheWindow_KeepsItsLastLetter()
+    {
+        var terminal = new TextTerminal { Size = Size };
+        using var picture = new LivePicture(terminal);
+
+        picture.Show(_ => new Text(new string('x', Size.Width)));
+
+        Assert.EndsWith("x\e[0m", terminal.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Show_OneLineChanged_WritesThatLineAlone()
     {
         var terminal = new TextTerminal { Size = Size };

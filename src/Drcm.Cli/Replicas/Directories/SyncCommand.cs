@@ -72,7 +72,7 @@ internal static class SyncCommand
                 else if (lines.Count == 0)
                     parsed.Terminal.Out.WriteLine("There are no rows in [CM_REPLICATION].");
                 else
-                    parsed.Terminal.Out.Write(PlainTable.Render(Table(lines)));
+                    parsed.Terminal.Out.Write(parsed.Terminal.Fit(PlainTable.Render(Table(lines))));
                 // "ended" is no success: the push was cut short, for example because the node lost the resource. The
                 // other results are "complete", "never" (no push yet) and "idle" (this node does not push now).
                 return lines.Any(l => l.Result is "failed" or "refused" or "ended")

@@ -10,6 +10,7 @@ internal sealed class LivePicture : IDisposable
     private const string Enter = "\e[?1049h\e[?25l\e[?7l";
     private const string Leave = "\e[?7h\e[?25h\e[?1049l";
     private const string ClearAll = "\e[0m\e[2J";
+    private const string Reset = "\e[0m";
     private const string ClearRest = "\e[0m\e[K";
 
     private readonly Terminal _terminal;
@@ -40,7 +41,9 @@ internal sealed class LivePicture : IDisposable
             var line = i < lines.Length ? lines[i] : "";
             if (i < _shown.Length && _shown[i] == line)
                 continue;
-            changes.Append($"\e[{i + 1};1H{line}{ClearRest}");
+            // After a full line, the cursor stays on its last letter, which clearing would erase.
+            var isFull = TerminalCodes.Without(line).GetCellWidth() >= size.Width;
+            changes.Append($"\e[{i + 1};1H{line}{(isFull ? Reset : ClearRest)}");
         }
         _shown = lines;
         if (changes.Length == 0)
