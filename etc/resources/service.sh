@@ -123,7 +123,10 @@ cause() {
     { [ -z "$runs" ] || timeout 5 journalctl -q -o cat -n 50 $runs 2>/dev/null; } | awk -v "unit=$name" '
         NF { last = $0 }
         tolower($0) ~ /emerg|fatal|error/ { error = $0 }
-        END { print last == "" ? "; journalctl -u " unit " says why" : ": " substr(error ? error : last, 1, 160) }'
+        END {
+            if (last == "") print "; journalctl -u " unit " says why"
+            else print (error ? ": " substr(error, 1, 160) : "; it logged no error, last: " substr(last, 1, 160))
+        }'
 }
 
 start_service() {

@@ -203,7 +203,8 @@ internal static class SimulateCommand
         var read = ConfigFiles.Read(path);
         if (read.Definition is { } definition && read.Diagnostics.All(d => d.Severity != Severity.Error))
             return definition;
-        throw new ControlException($"{path} has errors", $"see drcm config check --config {path}", ExitCodes.Failed);
+        var errors = read.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => $"\n{d.Render(path)}");
+        throw new ControlException($"{path} has errors:{string.Concat(errors)}", "", ExitCodes.Failed);
     }
 
     private static Imagined Read(string path)

@@ -10,6 +10,17 @@ public sealed class WrongFileTests : IDisposable
 
     public void Dispose() => _files.Dispose();
 
+    [Fact]
+    public async Task Simulate_FileWithErrors_NamesThem()
+    {
+        var file = _files.Write("cm.cfg", "[CM_IPADDRS]\nweb, 10.0.0.500, nodes=all\n");
+
+        var result = await RunCommand.ToEndAsync(["simulate", "--each", "--config", file], TestContext.Current.CancellationToken);
+
+        Assert.Equal(1, result.Exit);
+        Assert.Contains("cm.cfg:2:1: error: \"10.0.0.500\" is not an IP address", result.Errors, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("config", "check", "--config")]
     [InlineData("config", "check")]

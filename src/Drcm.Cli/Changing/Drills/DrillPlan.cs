@@ -39,8 +39,9 @@ internal sealed record DrillPlan(
     )
     {
         var health = Health.Of(status);
+        var findings = health.Findings.Where(f => f.Severity != HealthLevel.Good).Select(f => f.Text).ToList();
         if (health.Level == HealthLevel.Critical)
-            return new DrillPlan(status, null, [.. health.Sentences], []);
+            return new DrillPlan(status, null, [.. findings], []);
         var nodes = NodeCommand.Named(status, options.Node);
         if (WhyNot(status, options.Node, nodes) is { } whyNot)
             return new DrillPlan(status, null, [whyNot], []);
@@ -49,7 +50,6 @@ internal sealed record DrillPlan(
         if (!ending.Refused.IsEmpty)
             return new DrillPlan(status, null, [.. ending.Refused.Select(Obstacle)], []);
         var forecast = await foretell(standby);
-        var findings = health.Level == HealthLevel.Good ? [] : health.Sentences;
         return new DrillPlan(
             status,
             forecast,

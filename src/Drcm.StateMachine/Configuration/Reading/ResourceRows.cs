@@ -71,7 +71,11 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         }
         if (Fault(kind, id, line, values) is { } fault)
         {
-            bag.Error(values[0].At, fault.What, NodesValue.IsIn(line) ? NodesValue.Misplaced : fault.Remedy);
+            var (what, remedy) =
+                written.Skip(1).Any(v => v.Text.StartsWith("with=", StringComparison.Ordinal))
+                    ? ("with is an option, not a value of this row", $"write {id}, with=... in [CM_OPTIONS]")
+                    : (fault.What, NodesValue.IsIn(line) ? NodesValue.Misplaced : fault.Remedy);
+            bag.Error(values[0].At, what, remedy);
             if (!_known.ContainsKey(id))
                 _refused.TryAdd(id, values[0].At);
             return;
@@ -166,6 +170,8 @@ internal sealed class ResourceRows(DiagnosticBag bag)
             && values.Any(v => v.Text.StartsWith("answers=", StringComparison.Ordinal))
         )
             return ("answers is an option, not a value of this row", $"write {id}, answers=... in [CM_OPTIONS]");
+        if (kind.Kind == ResourceKind.Cron && values is [_, var template])
+            return ("the row names no directory for the crontab", $"write {id.Nickname}, {template.Text}, /etc/cron.d");
         if (values.Length < kind.FieldsMin || values.Length > kind.Fields.Length)
         {
             var wanted =

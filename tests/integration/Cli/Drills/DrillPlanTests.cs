@@ -3,6 +3,7 @@ using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
+using Drcm.StateMachine.Views.Status.Findings;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Drills;
@@ -41,6 +42,20 @@ public sealed class DrillPlanTests
 
         Assert.StartsWith("1 node down: n3", plan.Refusals(isForced: false)[0], StringComparison.Ordinal);
         Assert.Empty(plan.Refusals(isForced: true));
+    }
+
+    [Fact]
+    public async Task Plan_RefusedBesideANote_DoesNotListTheNote()
+    {
+        UnfitLine note = new("n1", "push:wiki", "no space", DateTimeOffset.UnixEpoch, []);
+        var status = Healthy with { Nodes = FakeDaemon.Status.Nodes, Unfit = [note] };
+
+        var plan = await PlanAsync(status, Moves);
+
+        Assert.Contains(Health.Of(status).Findings, f => f.Severity == HealthLevel.Good && IsTheNote(f.Text));
+        Assert.DoesNotContain(plan.Refusals(isForced: false), IsTheNote);
+
+        static bool IsTheNote(string text) => text.Contains("wiki", StringComparison.Ordinal);
     }
 
     [Fact]

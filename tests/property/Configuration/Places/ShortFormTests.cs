@@ -102,6 +102,8 @@ public sealed class ShortFormTests
     [InlineData("[CM_SERVICES]\nweb, nginx, nodes=", "nodes= of service:web is empty")]
     [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1, exclusive=yes", "as the last value")]
     [InlineData("[CM_SERVICES]\nweb, nginx, nodes=n1,nn2", "3:22: error: service:web names the unknown node")]
+    [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50, nodes=all, with=check:x", "write ip:web, with=... in [CM_OPTIONS]")]
+    [InlineData("[CM_CRONTABS]\njobs, /srv/jobs, nodes=all", "write jobs, /srv/jobs, /etc/cron.d")]
     [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50/33, nodes=n1", "\"33\" is not a netmask")]
     [InlineData("[CM_IPADDRS]\nweb, 10.0.0.0/24, nodes=n1", "is the network itself")]
     [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50/24, 24, eth0, nodes=n1", "remove the prefix length")]

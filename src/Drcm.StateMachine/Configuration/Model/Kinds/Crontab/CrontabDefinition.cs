@@ -109,7 +109,9 @@ public sealed record CrontabDefinition : ScriptedDefinition
             yield return Diagnostic.Error(
                 sources.Of(Id, "template_file"),
                 $"the template {TemplateFile} of {Id} is missing or cannot be read",
-                "put it there on every node"
+                TemplateFile.StartsWith("/etc/drcm/", StringComparison.Ordinal)
+                    ? "put it there on one node, and run drcm config edit or apply there with --with-files"
+                    : "put it there on every node"
             ) with
             {
                 Prevents = Id,
