@@ -9,7 +9,7 @@ namespace Drcm.Integration.Tests.Cli;
 public sealed class DrbdAcceptLossTests
 {
     private const string Terminal = "/usr/bin/script";
-    private const string Committed = "The cluster has accepted this.";
+    private const string Committed = "drcm status shows the effect.";
     private const string Question = "Type lost to confirm";
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;

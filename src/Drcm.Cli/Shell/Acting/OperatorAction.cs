@@ -140,7 +140,7 @@ internal static class OperatorAction
                 terminal.Say(line);
             EndOptions.PrintLocal(terminal, until);
             if (answer.Index > 0 && !hasWaited)
-                terminal.Say("The cluster has accepted this.");
+                terminal.Say("drcm status shows the effect.");
         });
 
     /// <param name="question">What the user cannot know if the result of the command is unknown.</param>

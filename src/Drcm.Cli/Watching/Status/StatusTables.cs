@@ -50,9 +50,9 @@ internal static class StatusTables
         var most = $"{margin.Up} of {margin.Voters} voters are up";
         var isMajority = margin.Up * 2 > margin.Voters;
         if (cluster is { Pair.WhyNotAlone: not null, LeaseRemainingMs: <= 0 })
-            return $"{most}, and {cluster.Node} may not start anything now";
+            return $"{(cluster.Pair.IsAlone ? "" : $"{most}, and ")}{cluster.Node} may not start anything now";
         if (cluster.Pair is { } pair && Margin(pair, margin) is { Length: > 0 } words)
-            return $"{most}: {words}";
+            return pair.IsAlone ? words : $"{most}: {words}";
         if (!isMajority)
             return $"{most}: too few, so nothing is started or moved";
         if (!cluster.HasQuorum)
@@ -81,12 +81,12 @@ internal static class StatusTables
         {
             (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
             (true, _) when pair.Arbitrators.Length == 0 || pair.IgnoresGateways =>
-                $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the "
+                $"{pair.Owner} continues alone, and must not fail before the "
                     + "other node is back",
             (_, true) when pair.Arbitrators.Length == 0 =>
                 "one node may fail: the surviving node switches it off with its fence agent and continues alone",
             (true, _) =>
-                $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; "
+                $"{pair.Owner} continues alone while it reaches {pair.Arbitrators}; "
                     + "it must not fail before the other node is back",
             (_, true) when pair.IgnoresGateways => "no host may fail: the nodes share no default gateway",
             (_, true) when pair.LacksRouter =>
@@ -249,11 +249,11 @@ internal static class StatusTables
         var kind = node switch
         {
             { Handover: VoteHandover.Done, IsVoter: false } => node.IsWitness ? "witness, no vote" : "no vote",
-            { IsWitness: true, IsVoter: false, ShallVote: true } => "witness, no vote yet",
+            { IsWitness: true, IsVoter: false, ShallVote: true } => "witness, catching up",
             { IsWitness: true } => "witness",
             { IsVoter: true, ShallVote: false } => "voter, going",
             { IsVoter: true } => "voter",
-            { ShallVote: true } => "no vote yet",
+            { ShallVote: true } => "catching up",
             _ => "no vote",
         };
         return node.Name == leader ? $"{kind}, leader" : kind;

@@ -18,24 +18,24 @@ internal static class ArmSolo
                 new QuorumSoloEntered(begun.Generation.Owner),
                 view.Gone is { } gone
                         ? Words.Clip(
-                            $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                            $"{begun.Generation.Owner} continues alone: "
                                 + $"the other node is switched off, confirmed by {gone.By}",
                             EventLimits.ReasonCharsMax
                         )
                     : view.HasProof || !plan.State.Definition!.GoesAlone || Pairs.IgnoresGateways(plan.State)
-                        ? $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                        ? $"{begun.Generation.Owner} continues alone: "
                             + "it had proof that the other node has given its resources up"
-                    : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                    : $"{begun.Generation.Owner} continues alone: "
                         + $"it reached {plan.State.Definition.ArbitratorWords}, "
                         + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and "
-                        + "once more after it had stored the generation"
+                        + "once more after it had stored that decision"
             );
         }
         if (view.LostGeneration is { } lost && plan.State.Pair is { } present && present.IsNewLoser(lost))
         {
             plan.Emit(
                 new QuorumConflict(lost.Owner, lost.Number, lost.By),
-                $"{lost.Owner} also continued alone in generation {lost.Number}: until it released, both nodes may "
+                $"{lost.Owner} also continued alone: until it released, both nodes may "
                     + "have owned the same resources; "
                     + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside "
                     + "there (drcm log inspect)"
@@ -57,7 +57,7 @@ internal static class ArmSolo
         {
             plan.Emit(
                 new QuorumSoloLeft(pair.Generation.Owner),
-                $"{Words.List([.. plan.State.Voters])} both vote in generation {pair.Generation} and know it: "
+                $"{Words.List([.. plan.State.Voters])} are together again: "
                     + $"{pair.Generation.Owner} is no longer alone"
             );
         }

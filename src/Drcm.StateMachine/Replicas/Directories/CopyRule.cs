@@ -18,7 +18,7 @@ public static class CopyRule
         if (target.Newest == LogIndex.None || source.Contains(target.Newest))
             return null;
         return target.Newest > source.Newest
-            ? $"{to} has written as the owner since (token {target.Newest}, {from} is at {source.Newest})"
-            : $"{to} has changes from token {target.Newest} that {from} lacks";
+            ? $"{to} has written as the owner since, and {from} lacks those changes"
+            : $"{to} has changes that {from} lacks";
     }
 }

@@ -27,10 +27,10 @@ public static class PushRule
         if (side.Node is not { } active)
             return side.WhyNobody;
         if (active == self)
-            return $"{self} owns it itself (token {side.Token})";
+            return $"{self} owns it itself";
         if (active != from)
             return $"{active} owns it, not {from}";
-        return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
+        return side.Token == token ? null : $"{from} and {self} disagree about the last change of owner";
     }
 
     /// <summary>What a push to the node has to do about the changes that only that node has.</summary>

@@ -130,7 +130,7 @@ public sealed class OperatorStories : IDisposable
     {
         var result = await _cluster.RunAsync(through, words, Test);
         Assert.True(result.Exit == 0, result.Errors);
-        Assert.Contains("The cluster has accepted this.", result.Output, StringComparison.Ordinal);
+        Assert.Contains("drcm status shows the effect.", result.Output, StringComparison.Ordinal);
     }
 
     private async Task RefusedAsync(string why, params string[] words)

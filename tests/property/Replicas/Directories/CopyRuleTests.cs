@@ -35,7 +35,7 @@ public sealed class CopyRuleTests
         Assert.Null(CopyRule.WhyNot(Nodes[0], first, Nodes[1], CopyLineage.None));
         var second = first.Writing(new LogIndex(9));
         Assert.Contains(
-            "has written as the owner since (token 9",
+            "has written as the owner since, and n1 lacks",
             CopyRule.WhyNot(Nodes[0], first, Nodes[1], second),
             StringComparison.Ordinal
         );

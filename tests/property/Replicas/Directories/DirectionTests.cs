@@ -56,7 +56,7 @@ public sealed class DirectionTests
     [Fact]
     public void WhyNotReceive_OldToken_IsRefused() =>
         Assert.Equal(
-            "a pushes under token 6, b knows of 7",
+            "a and b disagree about the last change of owner",
             PushRule.WhyNotReceive(
                 ActiveSide.OfResource(State((Web, SlotPhase.Started, A, 7)), Web),
                 B,

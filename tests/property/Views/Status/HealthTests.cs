@@ -132,7 +132,7 @@ public sealed partial class HealthTests
     [InlineData(NodeStatus.Pending, "1 node not yet up: n2; start drcmd there.")]
     [InlineData(
         NodeStatus.Up,
-        "n2 has no vote yet; a node gets its vote when it has copied the log, one node at a time."
+        "n2 is catching up; wait: a node counts for the quorum when it has copied the cluster's history."
     )]
     public void Of_NodeLacksItsVote_SaysOnlyWhatHasToHappenNext(NodeStatus state, string sentence)
     {
@@ -142,6 +142,17 @@ public sealed partial class HealthTests
         };
 
         Assert.Equal(sentence, Assert.Single(Health.Of(status).Sentences));
+    }
+
+    [Fact]
+    public void Margin_NodeOfAPairIsAlone_CountsNeitherVotersNorGenerations()
+    {
+        var pair = new PairLine(3, "n1", IsAlone: true, MayGoAlone: true, "192.0.2.254");
+
+        Assert.Equal(
+            "n1 continues alone while it reaches 192.0.2.254; it must not fail before the other node is back",
+            StatusTables.Margin(Good with { Cluster = Good.Cluster with { Pair = pair } })
+        );
     }
 
     [Fact]

@@ -195,8 +195,8 @@ internal static class NodeFindings
                 Degraded,
                 "voters-change",
                 coming,
-                $"{Names(coming)} {(coming.Length == 1 ? "has" : "have")} no vote yet",
-                "a node gets its vote when it has copied the log, one node at a time"
+                $"{Names(coming)} {(coming.Length == 1 ? "is" : "are")} catching up",
+                "wait: a node counts for the quorum when it has copied the cluster's history"
             );
         }
         if (NodesWith(status, n => !n.ShallVote && n.IsVoter) is { IsEmpty: false } going)

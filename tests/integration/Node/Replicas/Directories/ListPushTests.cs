@@ -78,7 +78,7 @@ public sealed class ListPushTests : IDisposable
         var refused = await AskAsync(ControlProtocol.SyncBegin, Request);
         Assert.False(refused.MayPush);
         Assert.Equal(
-            "b has changes from token 5 that a lacks; compare the two copies, then overwrite that one with "
+            "b has changes that a lacks; compare the two copies, then overwrite that one with "
                 + "SYNC_OVERWRITE=yes sync_testfs.sh",
             refused.WhyNot
         );

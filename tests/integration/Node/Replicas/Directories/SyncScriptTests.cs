@@ -124,8 +124,8 @@ public sealed class SyncScriptTests
         await WriteAsync(one, $"{Conf}/testfs_sync_list.sh", "RsyncMirror (\n");
         await RunAsync(one, "sync_testfs.sh", 1, "testfs_sync_list.sh is not good shell");
         await WriteAsync(one, $"{Conf}/testfs_sync_list.sh", $"RsyncMirror {Files}\n");
-        await SayAsync(one, "primary", "primary", mayPush: false, "node2 has changes from token 5 that node1 lacks");
-        await RunAsync(one, "sync_testfs.sh", 1, "node2 has changes from token 5");
+        await SayAsync(one, "primary", "primary", mayPush: false, "node2 has changes that node1 lacks");
+        await RunAsync(one, "sync_testfs.sh", 1, "node2 has changes that");
         await SayAsync(one, "primary", "backup", mayPush: false, "node2 owns it");
         await RunAsync(one, "sync_testfs.sh", 1, "The file systems have failed over to the backup node");
         Assert.Equal("a b\n", await ListAsync(two));
