@@ -125,8 +125,10 @@ def main():
     if not module.check_mode:
         wait = ["--wait"] if forecasts and module.params["wait"] else []
         err = succeed(module, "config", "apply", path, *wait)[1]
-        if err.strip():
-            module.warn(err.strip())
+        # The role removes nodes itself, so the advice of drcm to use its own command does not apply.
+        warning = "\n".join(line for line in err.splitlines() if "use drcm node remove" not in line).strip()
+        if warning:
+            module.warn(warning)
     module.exit_json(changed=True, plan=plan, needs_restart=needs_restart, diff=dict(prepared="\n".join(plan) + "\n"))
 
 
