@@ -1,6 +1,7 @@
 using Drcm.Cli.Shell.Acting;
 using Drcm.Cli.Shell.Forecasts;
 using Drcm.StateMachine.Configuration.Model.Ocf;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 
@@ -124,12 +125,21 @@ internal static class ApplyCommand
     {
         if (choices.Config is not { } config)
             return [];
+        var directory = Path.GetDirectoryName(Path.GetFullPath(config))!;
+        string[] here = [.. TravellingFiles.Named(definition, directory, isWitness: false).Where(File.Exists)];
         return
         [
-            .. ClusterCheck.Lacks(config, file, status, files, terminal.Error),
+            .. ClusterCheck.Lacks(config, file, status, files, terminal.Error).Select(lack => WithAdvice(lack, here)),
             .. ClusterCheck.Unproven(definition, status.Nodes),
         ];
     }
+
+    /// <param name="copyable">The files that this host has, and that <c>--with-files</c> would copy.</param>
+    internal static string WithAdvice(string lack, string[] copyable) =>
+        lack.Contains(" is missing", StringComparison.Ordinal)
+        && copyable.Any(path => lack.Contains($" {path} ", StringComparison.Ordinal))
+            ? $"{lack}; --with-files copies it from this host"
+            : lack;
 
     private static int ShowDryRun(
         Terminal terminal,

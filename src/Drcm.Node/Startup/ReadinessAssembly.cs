@@ -6,6 +6,7 @@ using Drcm.Node.Replicas.Directories;
 using Drcm.Node.Resources.Checks;
 using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Storage;
+using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.Node.Startup;
@@ -67,6 +68,12 @@ internal static class ReadinessAssembly
         };
         writer.WhyUnusable = text => host.OfHostname(OwnFile.Of(text).Definition) is [var wrong, ..] ? wrong.Why : null;
         writer.Failed = monitor.LookAgain;
+        replicator.Results.Recovered = name =>
+        {
+            var note = $"{new HostFault(HostFaultKind.Push, name)}";
+            if (loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(note) == true)
+                monitor.LookAgain();
+        };
         new LookRequests(self, monitor, host).Open(requests);
         return monitor;
     }

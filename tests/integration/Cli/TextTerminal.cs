@@ -17,9 +17,9 @@ internal sealed class TextTerminal(string? typed = null) : Terminal
 
     public override bool IsOutputRedirected => true;
 
-    public override bool IsErrorRedirected => true;
+    public override bool IsErrorRedirected => !IsWatched;
 
-    public override bool IsPerson => false;
+    public override bool IsPerson => IsWatched;
 
     public override bool HasColour => false;
 
@@ -28,6 +28,9 @@ internal sealed class TextTerminal(string? typed = null) : Terminal
     public override bool HasKey => false;
 
     public (int Width, int Height) Size { get; set; }
+
+    /// <summary>A person reads the output, in a window of <see cref="Size"/>.</summary>
+    public bool IsWatched { get; init; }
 
     public string Output => Out.ToString()!;
 

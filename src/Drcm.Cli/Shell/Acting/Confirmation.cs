@@ -27,7 +27,7 @@ internal static class Confirmation
                 ExitCodes.Usage
             );
         if (danger.Length > 0)
-            terminal.Error.WriteLine(danger);
+            terminal.Complain(danger);
         terminal.Error.Write($"Type {word} to confirm {what}: ");
         var answer = terminal.ReadAnswer();
         if (losesNothing && answer?.ToLowerInvariant() is "y" or "yes")

@@ -17,6 +17,9 @@ internal sealed class PushResults
     private readonly ConcurrentDictionary<(string Name, PushOutcome Outcome), long> _counts = new();
     private readonly ConcurrentDictionary<(string Name, NodeId To), TimeSpan> _completeAt = new();
 
+    /// <summary>Receives the name of a directory whose push is complete after one that was not.</summary>
+    public Action<string>? Recovered { get; set; }
+
     public PushResult? Newest(string name, NodeId to) => _newest.GetValueOrDefault((name, to));
 
     /// <summary>Monotonic time of the newest complete push; null: none since the daemon's start.</summary>
@@ -40,6 +43,7 @@ internal sealed class PushResults
     public bool Add(string name, NodeId to, PushResult result, LogIndex epoch, bool isLast)
     {
         var key = (name, to);
+        var hadFailed = Newest(name, to) is { Outcome: not PushOutcome.Complete };
         _newest[key] = result;
         _counts.AddOrUpdate((name, result.Outcome), 1, (_, count) => count + 1);
         if (result.Outcome == PushOutcome.Ended)
@@ -47,6 +51,8 @@ internal sealed class PushResults
         var isComplete = result.Outcome == PushOutcome.Complete;
         if (isComplete)
             _completeAt[key] = result.EndedAt;
+        if (isComplete && hadFailed)
+            Recovered?.Invoke(name);
         var (known, news) = (
             _reported.GetValueOrDefault(key),
             (result.Token, epoch, isComplete, Text: isComplete ? result.Warning : result.Detail)

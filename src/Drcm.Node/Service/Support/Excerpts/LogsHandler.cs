@@ -144,11 +144,9 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
         var read = slots.Select(slot => (slot.Resource as ServiceDefinition)?.Unit).OfType<string>().Select(Bare).ToList();
         return from check in topology.ChecksOn(node)
             where needed.Contains(check.Name)
-            let target = CheckTarget.Parse(check.Target)
-            where target is { Kind: CheckKind.Service or CheckKind.Process }
-            let program = target.Value.Of
-            where !read.Contains(Bare(program))
-            select (check.Name, target.Value.Kind == CheckKind.Service ? MatchesOf(program) : [$"_COMM={program}"]);
+            let target = CheckTarget.Parse(check.Target) ?? new(CheckKind.Program, check.Target)
+            where target.Kind is CheckKind.Service or CheckKind.Process && !read.Contains(Bare(target.Of))
+            select (check.Name, target.Kind == CheckKind.Service ? MatchesOf(target.Of) : [$"_COMM={target.Of}"]);
 
         static string Bare(string unit) => Path.GetExtension(unit) == ".service" ? Path.ChangeExtension(unit, null) : unit;
     }

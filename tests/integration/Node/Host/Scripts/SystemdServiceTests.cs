@@ -101,7 +101,7 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
 
     [Theory]
     [InlineData("echo starting; echo '[emerg] unknown directive'; echo exiting", ": [emerg] unknown directive")]
-    [InlineData("echo starting; echo 'no such user'", ": no such user")]
+    [InlineData("echo starting; echo 'no such user'", "; it logged no error, last: no such user")]
     [InlineData("exit 1", "; journalctl -u web says why")]
     public async Task Start_Fails_ShowsTheLastErrorOfTheUnit(string journal, string cause)
     {
