@@ -1,7 +1,7 @@
 using Drcm.Cli.Shell.Acting;
 using Drcm.Cli.Shell.Forecasts;
-using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.HostChecks;
+using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
 

@@ -42,7 +42,7 @@ internal static class CommandGuide
                 new("maintenance on", "keep drcm from starting, stopping or moving", "", "web --for 30m"),
                 new("maintenance off", "end maintenance", "", "web"),
                 new("cluster stop", "stop all resources on all nodes", "", "--dry-run"),
-                new("cluster start", "start them again", ""),
+                new("cluster start", "start all resources again", ""),
                 new("alerts list", "incidents, recipients and silences", ""),
                 new("alerts silence", "send no alerts for some time", "n1 8h --reason \"new disk\"", "n1 off"),
                 new("alerts test", "send a test message to each recipient", ""),

@@ -69,8 +69,8 @@ internal sealed class HelpPages : SynchronousCommandLineAction
             )
             .ToList();
         return $"{root.Description}\n{Sections(groups, WidthWithoutWindow)}\n"
-            + "First steps: drcm demo shows a failover, and drcm cluster init starts a cluster.\n"
-            + $"drcm {Name} {All} lists all commands. drcm COMMAND --help has options and examples.\n";
+            + "First steps: drcm demo shows a failover; drcm cluster init starts a cluster.\n"
+            + $"drcm {Name} {All} lists all commands; drcm COMMAND --help has examples.\n";
     }
 
     internal static string OfAll(int width) =>

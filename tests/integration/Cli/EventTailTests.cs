@@ -23,7 +23,10 @@ public sealed class EventTailTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Past(FakeDaemon.Event(1, "node.up", "n1"), FakeDaemon.Event(2, "node.up", "n2"));
 
-        var result = await RunCommand.ToEndAsync([.. words.Split(' ').Select(w => w == "SOCKET" ? served.Path : w)], Token);
+        var result = await RunCommand.ToEndAsync(
+            [.. words.Split(' ').Select(w => w == "SOCKET" ? served.Path : w)],
+            Token
+        );
 
         Assert.Equal((0, lines), (result.Exit, result.Output.Count(c => c == '\n')));
     }

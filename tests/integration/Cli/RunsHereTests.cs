@@ -19,10 +19,20 @@ public sealed class RunsHereTests
         Cluster = FakeDaemon.Status.Cluster with { LeaseRemainingMs = LongLeaseMs },
         Slots =
         [
-            Slot("ip", "web", "n1") with { Group = "group:site" },
-            Slot("service", "nginx", "n1") with { Group = "group:site", IsFailing = true },
+            Slot("ip", "web", "n1") with
+            {
+                Group = "group:site",
+            },
+            Slot("service", "nginx", "n1") with
+            {
+                Group = "group:site",
+                IsFailing = true,
+            },
             Slot("ip", "mail", "n2"),
-            Slot("ip", "late", "n1") with { Phase = SlotPhase.Assigned },
+            Slot("ip", "late", "n1") with
+            {
+                Phase = SlotPhase.Assigned,
+            },
             Slot("service", "dns", "n2"),
             Slot("service", "dns", "n1"),
         ],
@@ -64,7 +74,11 @@ public sealed class RunsHereTests
     public void Answer_LeaseHasEndedOnTheWay_DoesNotSayYes() =>
         Assert.Equal(
             3,
-            Assert.Throws<ControlException>(() => RunsHereCommand.Answer(Status, TimeSpan.FromMilliseconds(LongLeaseMs), "web")).Code
+            Assert
+                .Throws<ControlException>(() =>
+                    RunsHereCommand.Answer(Status, TimeSpan.FromMilliseconds(LongLeaseMs), "web")
+                )
+                .Code
         );
 
     [Fact]
@@ -80,5 +94,12 @@ public sealed class RunsHereTests
     }
 
     private static SlotLine Slot(string kind, string nickname, string owner) =>
-        Running with { Slot = $"{kind}:{nickname}@{owner}", Kind = kind, Nickname = nickname, Home = owner, Owner = owner };
+        Running with
+        {
+            Slot = $"{kind}:{nickname}@{owner}",
+            Kind = kind,
+            Nickname = nickname,
+            Home = owner,
+            Owner = owner,
+        };
 }

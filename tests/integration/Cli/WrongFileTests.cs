@@ -17,10 +17,17 @@ public sealed class WrongFileTests : IDisposable
     {
         var file = _files.Write("cm.cfg", "[CM_IPADDRS]\nweb, 10.0.0.500, nodes=all\n");
 
-        var result = await RunCommand.ToEndAsync(["simulate", "--each", "--config", file], TestContext.Current.CancellationToken);
+        var result = await RunCommand.ToEndAsync(
+            ["simulate", "--each", "--config", file],
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(1, result.Exit);
-        Assert.Contains("cm.cfg:2:1: error: \"10.0.0.500\" is not an IP address", result.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "cm.cfg:2:1: error: \"10.0.0.500\" is not an IP address",
+            result.Errors,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -30,7 +37,12 @@ public sealed class WrongFileTests : IDisposable
         var terminal = new TextTerminal { IsWatched = true, Size = (80, 24) };
         var file = _files.Write("cm.cfg", "[CM_IPADDRS]\nweb, 10.0.0.50, nodes=all, with=check:proxy\n");
 
-        await DrcmCommand.RunAsync(["config", "apply", file, "--socket", served.Path], terminal, RunCommand.Connect, TestContext.Current.CancellationToken);
+        await DrcmCommand.RunAsync(
+            ["config", "apply", file, "--socket", served.Path],
+            terminal,
+            RunCommand.Connect,
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Contains("[CM_OPTIONS]", terminal.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain(terminal.Errors.Split('\n'), line => line.Length > 80 && line.Trim().Contains(' '));
@@ -40,7 +52,10 @@ public sealed class WrongFileTests : IDisposable
     [InlineData("the template /etc/drcm/jobs of cron:jobs is missing or cannot be read", true)]
     [InlineData("the template /etc/drcm/jobs2 of cron:jobs is missing or cannot be read", false)]
     public void WithAdvice_MissingFile_NamesTheOptionIfThisHostHasIt(string lack, bool isAdvised) =>
-        Assert.Equal(isAdvised, ApplyCommand.WithAdvice(lack, ["/etc/drcm/jobs"]).Contains("--with-files", StringComparison.Ordinal));
+        Assert.Equal(
+            isAdvised,
+            ApplyCommand.WithAdvice(lack, ["/etc/drcm/jobs"]).Contains("--with-files", StringComparison.Ordinal)
+        );
 
     [Theory]
     [InlineData("config", "check", "--config")]

@@ -33,13 +33,15 @@ internal static class CommandTree
         );
 
     /// <summary>An option as help texts list it: <c>--lines, -n N</c>.</summary>
-    public static string Term(Option option) =>
-        $"{string.Join(", ", Spellings(option))} {ValueName(option)}".TrimEnd();
+    public static string Term(Option option) => $"{string.Join(", ", Spellings(option))} {ValueName(option)}".TrimEnd();
 
     /// <summary>The description of an option, with its default value.</summary>
     public static string Meaning(Option option) =>
         option.HasDefaultValue && option.GetDefaultValue() is { } value and not (false or Array)
-            ? string.Create(CultureInfo.InvariantCulture, $"{option.Description} (default {(value is true ? "true" : value)})")
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"{option.Description} (default {(value is true ? "true" : value)})"
+            )
             : option.Description ?? "";
 
     public static IEnumerable<Entry> Of(RootCommand root) => Below(new Entry("drcm", root));

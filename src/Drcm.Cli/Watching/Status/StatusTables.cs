@@ -81,13 +81,11 @@ internal static class StatusTables
         {
             (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
             (true, _) when pair.Arbitrators.Length == 0 || pair.IgnoresGateways =>
-                $"{pair.Owner} continues alone, and must not fail before the "
-                    + "other node is back",
+                $"{pair.Owner} continues alone, and must not fail before the " + "other node is back",
             (_, true) when pair.Arbitrators.Length == 0 =>
                 "one node may fail: the surviving node switches it off with its fence agent and continues alone",
-            (true, _) =>
-                $"{pair.Owner} continues alone while it reaches {pair.Arbitrators}; "
-                    + "it must not fail before the other node is back",
+            (true, _) => $"{pair.Owner} continues alone while it reaches {pair.Arbitrators}; "
+                + "it must not fail before the other node is back",
             (_, true) when pair.IgnoresGateways => "no host may fail: the nodes share no default gateway",
             (_, true) when pair.LacksRouter =>
                 "no host may fail: this one has no default gateway to ask; set arbitration_ip, or add a witness",

@@ -71,10 +71,9 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         }
         if (Fault(kind, id, line, values) is { } fault)
         {
-            var (what, remedy) =
-                written.Skip(1).Any(v => v.Text.StartsWith("with=", StringComparison.Ordinal))
-                    ? ("with is an option, not a value of this row", $"write {id}, with=... in [CM_OPTIONS]")
-                    : (fault.What, NodesValue.IsIn(line) ? NodesValue.Misplaced : fault.Remedy);
+            var (what, remedy) = written.Skip(1).Any(v => v.Text.StartsWith("with=", StringComparison.Ordinal))
+                ? ("with is an option, not a value of this row", $"write {id}, with=... in [CM_OPTIONS]")
+                : (fault.What, NodesValue.IsIn(line) ? NodesValue.Misplaced : fault.Remedy);
             bag.Error(values[0].At, what, remedy);
             if (!_known.ContainsKey(id))
                 _refused.TryAdd(id, values[0].At);

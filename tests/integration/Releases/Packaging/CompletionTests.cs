@@ -71,7 +71,10 @@ public sealed class CompletionTests
         var config = directory.Write("cm.cfg", Config);
         foreach (var list in "nodes places resources databases replications checks".Split(' '))
         {
-            var names = await RunCommand.ToEndAsync(["completion", list, "--config", config], TestContext.Current.CancellationToken);
+            var names = await RunCommand.ToEndAsync(
+                ["completion", list, "--config", config],
+                TestContext.Current.CancellationToken
+            );
             directory.Write(list, names.Output);
         }
         var script =

@@ -130,7 +130,9 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
             .Select(w => string.Join(' ', w[1..^2]));
 
         Assert.All(known.Except(WithoutRequest), name =>
-            Assert.Contains([.. WithEarlierRequests, .. Commands], c => c.Words == name || c.Words.StartsWith($"{name} ", StringComparison.Ordinal))
+            Assert.Contains([.. WithEarlierRequests, .. Commands], c =>
+                c.Words == name || c.Words.StartsWith($"{name} ", StringComparison.Ordinal)
+            )
         );
     }
 

@@ -31,7 +31,11 @@ internal sealed class LogExcerpt(NodeId self, ReportPlace place, DateTimeOffset?
             var names = kind.Select(resource => resource.ToString()).ToHashSet(StringComparer.Ordinal);
             var lines = BackwardLog.Lines(Path.Combine(place.Local.LogDir, kind.Key.LogFile()), cancellationToken);
             Add(
-                from entry in LogFormats.OfScripts(lines).TakeWhile(IsRecent).Select(LogFormats.ForPeople).OfType<TimedEntry>()
+                from entry in LogFormats
+                    .OfScripts(lines)
+                    .TakeWhile(IsRecent)
+                    .Select(LogFormats.ForPeople)
+                    .OfType<TimedEntry>()
                 let words = entry.Text.Split(' ', 2)
                 where names.Contains(words[0])
                 from line in LinesOf(words[0], "script", entry with { Text = words[^1] })

@@ -92,7 +92,11 @@ internal static partial class LogFormats
     )]
     private static partial Regex ServerTime();
 
-    [GeneratedRegex(@"^\S+ (watch|push) token .*\bexit 0 ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"^\S+ (watch|push) token .*\bexit 0 ",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex GoodRoutine();
 
     [GeneratedRegex(@"^(?<head>\S+ \S+) token \S+:", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]

@@ -96,7 +96,10 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
                 stop.ThrowIfCancellationRequested();
                 if (row is ServiceDefinition { Unit: { } unit } && hasJournal)
                 {
-                    var run = await new ScriptRunner().RunAsync(JournalCall(MatchesOf(unit), request.Since, count), stop);
+                    var run = await new ScriptRunner().RunAsync(
+                        JournalCall(MatchesOf(unit), request.Since, count),
+                        stop
+                    );
                     excerpt.AddJournal(row.Id.ToString(), run);
                 }
                 else if (row is PostgresDefinition database)
@@ -141,14 +144,19 @@ internal sealed class LogsHandler(NodeId self, ReportPlace place, IPeerRequests 
         var slots = topology.InOrder.Where(slot => names.Contains(slot.Resource.Id.ToString())).ToList();
         var needed = slots.SelectMany(slot => slot.Unit.Checks).Select(CheckDefinition.NameOf).Concat(names).ToList();
         // The journal of a named service is read anyway.
-        var read = slots.Select(slot => (slot.Resource as ServiceDefinition)?.Unit).OfType<string>().Select(Bare).ToList();
+        var read = slots
+            .Select(slot => (slot.Resource as ServiceDefinition)?.Unit)
+            .OfType<string>()
+            .Select(Bare)
+            .ToList();
         return from check in topology.ChecksOn(node)
             where needed.Contains(check.Name)
             let target = CheckTarget.Parse(check.Target) ?? new(CheckKind.Program, check.Target)
             where target.Kind is CheckKind.Service or CheckKind.Process && !read.Contains(Bare(target.Of))
             select (check.Name, target.Kind == CheckKind.Service ? MatchesOf(target.Of) : [$"_COMM={target.Of}"]);
 
-        static string Bare(string unit) => Path.GetExtension(unit) == ".service" ? Path.ChangeExtension(unit, null) : unit;
+        static string Bare(string unit) =>
+            Path.GetExtension(unit) == ".service" ? Path.ChangeExtension(unit, null) : unit;
     }
 
     private static string[] MatchesOf(string unit) => [.. UnitsOf(unit).Select(name => $"--unit={name}")];

@@ -13,7 +13,15 @@ public sealed class PushResultsTests
         var recovered = new List<string>();
         var results = new PushResults { Recovered = recovered.Add };
 
-        foreach (var outcome in new[] { PushOutcome.Complete, PushOutcome.Failed, PushOutcome.Complete, PushOutcome.Complete })
+        foreach (
+            var outcome in new[]
+            {
+                PushOutcome.Complete,
+                PushOutcome.Failed,
+                PushOutcome.Complete,
+                PushOutcome.Complete,
+            }
+        )
             results.Add("wiki", new NodeId("n2"), new PushResult(outcome, ""), LogIndex.None, isLast: false);
 
         Assert.Equal(["wiki"], recovered);

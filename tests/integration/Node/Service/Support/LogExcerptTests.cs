@@ -99,7 +99,9 @@ public sealed class LogExcerptTests : IDisposable
             journals,
             string.Join(
                 ", ",
-                LogsHandler.CheckedPrograms(Checked(), new("n1"), [.. names.Split(' ')]).Select(c => $"{c.Check} {c.Matches[0]}")
+                LogsHandler
+                    .CheckedPrograms(Checked(), new("n1"), [.. names.Split(' ')])
+                    .Select(c => $"{c.Check} {c.Matches[0]}")
             )
         );
 
