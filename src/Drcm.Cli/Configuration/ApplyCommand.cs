@@ -1,5 +1,6 @@
 using Drcm.Cli.Shell.Acting;
 using Drcm.Cli.Shell.Forecasts;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model.Ocf;
 using Drcm.StateMachine.Configuration.Reading;
 using Drcm.StateMachine.Configuration.Stored;
@@ -49,7 +50,7 @@ internal static class ApplyCommand
     )
     {
         var (isDryRun, waits, asJson, isSure) = choices;
-        var definition = await CheckAsync(terminal, path, CmConfigReader.Read(file));
+        var definition = Check(terminal, path, CmConfigReader.Read(file));
         var host = new LinuxHost();
         if (OcfCheck.WhyNotRun(definition, host) is { } whyNot)
             throw ControlException.Invalid(whyNot, "nothing was changed");
@@ -83,7 +84,7 @@ internal static class ApplyCommand
         if (isDryRun)
             return ShowDryRun(terminal, await client.ForecastAsync(request, cancellationToken), others, asJson);
         foreach (var other in others)
-            await terminal.Error.WriteLineAsync($"drcm: warning: {other}");
+            terminal.Complain($"drcm: warning: {other}");
         var plan = asJson ? null : await ShowPlanAsync(terminal, client, request, cancellationToken);
         // drcm node remove is the command that prepares, and has a warning of its own.
         if (choices.Prepare is null && plan is not { Refused.IsEmpty: false })
@@ -124,12 +125,21 @@ internal static class ApplyCommand
     {
         if (choices.Config is not { } config)
             return [];
+        var directory = Path.GetDirectoryName(Path.GetFullPath(config))!;
+        string[] here = [.. TravellingFiles.Named(definition, directory, isWitness: false).Where(File.Exists)];
         return
         [
-            .. ClusterCheck.Lacks(config, file, status, files, terminal.Error),
+            .. ClusterCheck.Lacks(config, file, status, files, terminal.Error).Select(lack => WithAdvice(lack, here)),
             .. ClusterCheck.Unproven(definition, status.Nodes),
         ];
     }
+
+    /// <param name="copyable">The files that this host has, and that <c>--with-files</c> would copy.</param>
+    internal static string WithAdvice(string lack, string[] copyable) =>
+        lack.Contains(" is missing", StringComparison.Ordinal)
+        && copyable.Any(path => lack.Contains($" {path} ", StringComparison.Ordinal))
+            ? $"{lack}; --with-files copies it from this host"
+            : lack;
 
     private static int ShowDryRun(
         Terminal terminal,
@@ -249,12 +259,12 @@ internal static class ApplyCommand
     }
 
     /// <exception cref="ControlException">The file has errors.</exception>
-    private static async Task<ClusterDefinition> CheckAsync(Terminal terminal, string path, CmConfigFile read)
+    private static ClusterDefinition Check(Terminal terminal, string path, CmConfigFile read)
     {
         var errors = 0;
         foreach (var finding in read.Diagnostics)
         {
-            await terminal.Error.WriteLineAsync(finding.Render(path));
+            terminal.Complain(finding.Render(path));
             if (finding.Severity == Severity.Error)
                 errors++;
         }
@@ -325,7 +335,7 @@ internal static class ApplyCommand
     private static void Ask(Terminal terminal, string warning, string agreed, bool isSure, bool losesNothing = true)
     {
         if (isSure || terminal.IsInputRedirected)
-            terminal.Error.WriteLine(warning);
+            terminal.Complain(warning);
         else
             Confirmation.Ask(terminal, "config apply", warning, "yes", agreed, "", losesNothing);
     }
