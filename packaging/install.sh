@@ -115,7 +115,7 @@ done < <(find "$root"/{docs,README.md,CHANGELOG.md,CONTRIBUTING.md,SECURITY.md} 
 for file in "$root"/etc/examples/*; do put 644 "$file" "$doc/examples/$(basename "$file")"; done
 while IFS= read -r file; do
     put 644 "$file" "$doc/examples/${file#"$root/ops/"}"
-done < <(find "$root"/ops/{grafana/{dashboards,provisioning},prometheus,container/witness.yaml} -type f | sort)
+done < <(find "$root"/ops/{grafana/{dashboards,provisioning},prometheus,container} -type f | sort)
 
 put 755 "$root/ops/icinga/check_drcm" "/usr/lib/nagios/plugins/check_drcm"
 while IFS= read -r file; do

@@ -69,14 +69,16 @@ witness() {
 
 # A whole Debian with apt, so that a site can add what its resources need.
 daemon() {
-    local more=${PACKAGES-}
+    local more=${PACKAGES-} database=()
+    [[ $more != *postgresql* ]] || database=(--essential-hook="'$here/postgres.sh' \"\$1\"")
     append "$stage/own.tar" "$own" .
     # shellcheck disable=SC2016 # mmdebstrap passes the root of the image as $1.
-    debian "$stage/drcm.tar" --variant=apt --include="$stage/drcm.deb" \
+    debian "$stage/drcm.tar" --variant=apt --include="$stage/drcm.deb" "${database[@]}" \
         --hook-dir=/usr/share/mmdebstrap/hooks/file-mirror-automount \
         --include="libnftables1,cron,procps,mount,iputils-arping,ca-certificates,tzdata${more:+,${more// /,}}" \
         --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
         --customize-hook='rm -rf "$1/etc/drcm/.auth" "$1"/etc/cron.d/* "$1/etc/hostname" "$1/etc/resolv.conf"' \
+        --customize-hook='rm -f "$1"/etc/ssl/*/ssl-cert-snakeoil.*' \
         --customize-hook="tar-in $stage/own.tar /"
     pack drcm 0:0
 }

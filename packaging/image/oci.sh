@@ -32,7 +32,7 @@ config=$(store <<END
   "created": "$(date -u -d "@$epoch" +%Y-%m-%dT%H:%M:%SZ)", "architecture": "$ARCH", "os": "linux",
   "config": {
     "User": "$user", "Entrypoint": ["/usr/lib/drcm/entrypoint"],
-    "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
+    "Env": ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "DRCM_CONTAINER=1"],
     "Labels": { "org.opencontainers.image.version": "${name##*:}", "org.opencontainers.image.licenses": "Apache-2.0" }
   },
   "rootfs": { "type": "layers", "diff_ids": ["sha256:$(digest <"$layer")"] },

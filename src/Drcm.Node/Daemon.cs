@@ -1,6 +1,7 @@
 using Drcm.Consensus;
 using Drcm.Consensus.Membership;
 using Drcm.Node.History.Audit;
+using Drcm.Node.Host;
 using Drcm.Node.Host.Memory;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Host.Scripts;
@@ -128,7 +129,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// files.</summary>
     private async Task EndPartsAsync(CancellationToken cancellationToken)
     {
-        var isOfHost = ExitCode == 0 && await HostShutdown.Of(parts.Identity.Id).HasBegunAsync();
+        // A container ends with its daemon.
+        var isOfHost =
+            ExitCode == 0 && (Container.IsInside || await HostShutdown.Of(parts.Identity.Id).HasBegunAsync());
         if (ExitCode == 0)
         {
             parts.Replicator.BeginShutdown();

@@ -95,7 +95,7 @@ internal static class CheckCommand
         ];
         if (file.Definition is not null && RequestSize.WhyTooLarge(text) is { } why)
             findings = findings.Add(Diagnostic.Warning(default, why, RequestSize.Remedy));
-        here ??= file.Definition?.NodeOf(linux.Hostname)?.Id;
+        here ??= HostCheck.OwnNode(file.Definition, linux)?.Id;
         var distances = new Distances(status: null);
         if (asksNodes && file.Definition is not null)
         {

@@ -38,6 +38,8 @@ internal sealed partial class LinuxHost : IHostFacts
 
     public bool IsRoot => Environment.IsPrivilegedProcess;
 
+    public bool IsContainer => Environment.GetEnvironmentVariable(ConfigDefaults.ContainerVariable) == "1";
+
     public bool HasNftables { get; } = NativeLibrary.TryLoad("libnftables.so.1", out _);
 
     /// <summary>The host's addresses. Read once, because a check of cm.cfg needs them for every floating

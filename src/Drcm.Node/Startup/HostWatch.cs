@@ -1,6 +1,8 @@
 using Drcm.Consensus;
+using Drcm.Node.Host;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Loop;
+using Drcm.Node.Resources.Checks;
 using Drcm.Node.Resources.Crontabs;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -12,26 +14,27 @@ using Microsoft.Extensions.Hosting;
 namespace Drcm.Node.Startup;
 
 /// <summary>Keeps the reserve of the run directory filled, and reports faults of the host that cannot wait for the
-/// next check of its readiness: a run directory without room, and crontabs that wait for the clock.</summary>
+/// next check of its readiness: a run directory without room, crontabs that wait for the clock, and a changed seed of
+/// a container.</summary>
 internal sealed class HostWatch(NodeId self, string runDir, NodeLoop loop, ClockWait clock) : BackgroundService
 {
     /// <summary>The pace of the daemon's other periodic checks.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The run directory is checked at every fifth look.</summary>
+    /// <summary>The run directory and the seed are checked at every fifth look.</summary>
     private const int LooksPerWrite = 5;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        UnfitReport[] ofRoom = [];
+        UnfitReport[] ofFiles = [];
         ImmutableArray<UnfitReport> told = [];
         for (var look = 0L; ; look++)
         {
             // A disk that hangs must not keep the daemon from ending.
             if (look % LooksPerWrite == 0)
-                ofRoom = await Task.Run(OfRoom, stoppingToken).WaitAsync(stoppingToken);
+                ofFiles = await Task.Run(OfFiles, stoppingToken).WaitAsync(stoppingToken);
             var state = loop.State;
-            ImmutableArray<UnfitReport> found = state.Level < FeatureLevel.Sixth ? [] : [.. ofRoom, .. OfClock(state)];
+            ImmutableArray<UnfitReport> found = state.Level < FeatureLevel.Sixth ? [] : [.. ofFiles, .. OfClock(state)];
             if (!found.SequenceEqual(told))
                 loop.Notice((host, _) => host.FaultsSeen(found));
             told = found;
@@ -54,6 +57,9 @@ internal sealed class HostWatch(NodeId self, string runDir, NodeLoop loop, Clock
                 ),
             ]
             : [];
+
+    private UnfitReport[] OfFiles() =>
+        Container.IsInside ? [.. OfRoom(), .. UnappliedEdit.OfSeed(loop.State, ConfigDefaults.SeedFile)] : OfRoom();
 
     private UnfitReport[] OfRoom()
     {

@@ -17,6 +17,8 @@ internal sealed class FakeHost : IHostFacts
 
     public bool IsRoot { get; set; } = true;
 
+    public bool IsContainer { get; set; }
+
     public bool HasNftables { get; set; } = true;
 
     public ImmutableArray<HostAddress> Addresses { get; set; } = [];

@@ -22,14 +22,19 @@ internal static class PostgresInitCommand
         var json = CommonOptions.Json();
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would be done" };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
-        return new Command("init", Explanation) { nickname, dryRun, yes, json }.Asking(
+        var create = new Option<bool>("--create") { Description = "create an empty database, if no node has data" };
+        return new Command("init", Explanation) { nickname, create, dryRun, yes, json }.Asking(
             async (parsed, client, cancellationToken) =>
             {
                 var (name, isJson) = (parsed.GetValue(nickname)!, parsed.GetValue(json));
-                var plan = await client.PostgresPlanAsync(name, cancellationToken);
+                var isNew = parsed.GetValue(create);
+                var plan = isNew
+                    ? await client.PostgresCreationPlanAsync(name, cancellationToken)
+                    : await client.PostgresPlanAsync(name, cancellationToken);
                 if (parsed.GetValue(dryRun))
-                    return Show(parsed.Terminal, plan, isJson);
-                if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes))
+                    return Show(parsed.Terminal, plan, isNew, isJson);
+                // A new database replaces nothing, and has no clients.
+                if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes) && !isNew)
                     Confirmation.Ask(
                         parsed.Terminal,
                         "postgres init",
@@ -47,7 +52,9 @@ internal static class PostgresInitCommand
                     var host in plan.Others.Where(o => plan.WhyNot.IsEmpty && o.DataName.Length > 0 && !o.IsReplica)
                 )
                     await OtherDatabases.AgreeAsync(client, name, host, job: null, cancellationToken);
-                var answer = await client.InitPostgresAsync(name, cancellationToken);
+                var answer = isNew
+                    ? await client.CommandAsync(new PostgresCreateRequest(name), cancellationToken)
+                    : await client.InitPostgresAsync(name, cancellationToken);
                 if (isJson || answer.Outcome != CommandOutcome.Committed)
                     return OperatorAction.Report(parsed.Terminal, answer, isJson);
                 foreach (var line in answer.Lines)
@@ -70,12 +77,12 @@ internal static class PostgresInitCommand
         );
     }
 
-    private static int Show(Terminal terminal, PostgresPlan plan, bool isJson)
+    private static int Show(Terminal terminal, PostgresPlan plan, bool isNew, bool isJson)
     {
         if (isJson)
             terminal.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.PostgresPlan));
         else if (plan.WhyNot.IsEmpty)
-            foreach (var line in PostgresPlanText.Of(plan))
+            foreach (var line in isNew ? PostgresPlanText.OfCreation(plan) : PostgresPlanText.Of(plan))
                 terminal.Out.WriteLine(line);
         else
             foreach (var why in plan.WhyNot)

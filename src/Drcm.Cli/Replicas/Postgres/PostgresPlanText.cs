@@ -21,6 +21,14 @@ internal static class PostgresPlanText
             yield return $"{warning}.";
     }
 
+    /// <summary>The plan of <c>--create</c>.</summary>
+    public static IEnumerable<string> OfCreation(PostgresPlan plan) =>
+        [
+            $"{plan.Database} begins as an empty database on {plan.Node}.",
+            .. plan.Others.Select(Of),
+            .. plan.Warnings.Select(warning => $"{warning}."),
+        ];
+
     /// <summary>The lines that are also shown with <c>--yes</c>.</summary>
     public static IEnumerable<string> Warnings(PostgresPlan plan) =>
         plan

@@ -22,6 +22,13 @@ internal static class PostgresRequests
         CancellationToken cancellationToken
     ) => client.CommandAsync(new PostgresInitRequest(name), cancellationToken);
 
+    /// <summary>What a <see cref="PostgresCreateRequest"/> would do. The daemon asks the other nodes.</summary>
+    public static Task<PostgresPlan> PostgresCreationPlanAsync(
+        this ControlClient client,
+        string name,
+        CancellationToken cancellationToken
+    ) => client.OneAsync(new PostgresCreatePreviewRequest(name), a => a.Postgres, cancellationToken);
+
     /// <summary>Restarts the replica of the node.</summary>
     public static Task<CommandAnswer> RestartPostgresAsync(
         this ControlClient client,

@@ -11,8 +11,17 @@ namespace Drcm.Node.Resources.Checks;
 /// nodes.</summary>
 internal static class UnappliedEdit
 {
+    /// <summary>The same for the seed of a container, which drcm never applies by itself.</summary>
+    public static ImmutableArray<UnfitReport> OfSeed(ClusterState state, string seedFile) =>
+        File.Exists(seedFile) ? Of(state, seedFile, unwritten: null, HostFaultKind.Seed) : [];
+
     /// <param name="unwritten">Why the file could not be written; null: it could.</param>
-    public static ImmutableArray<UnfitReport> Of(ClusterState state, string configFile, string? unwritten)
+    public static ImmutableArray<UnfitReport> Of(
+        ClusterState state,
+        string configFile,
+        string? unwritten,
+        HostFaultKind kind = HostFaultKind.Edit
+    )
     {
         if (state.Definition is not { } inForce)
             return [];
@@ -30,6 +39,6 @@ internal static class UnappliedEdit
         if (why.Length == 0)
             return [];
         // The log keeps the first reason of a finding, so each edit has a name of its own.
-        return [new UnfitReport(new HostFault(HostFaultKind.Edit, ConfigDigest.OfText(why)[..8]).ToString(), why)];
+        return [new UnfitReport(new HostFault(kind, ConfigDigest.OfText(why)[..8]).ToString(), why)];
     }
 }

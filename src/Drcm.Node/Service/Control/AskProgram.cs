@@ -30,7 +30,7 @@ internal static class AskProgram
         var (definition, key) = IdentityReader.ReadCluster(arguments.ConfigFile);
         var nodes = definition.Nodes.ToDictionary(n => n.Id.Value, n => NodeAddresses.Of(n, definition).Log);
         var ring = new KeyRing(new AuthKeyStore(AuthKeyRules.KeyedBy(arguments.ConfigFile, File.Exists), key));
-        var host = arguments.Node ?? definition.NodeOf(Dns.GetHostName())?.Id.Value;
+        var host = arguments.Node ?? IdentityReader.OwnNode(definition)?.Id.Value;
         await using var asking = new PeerAsking(ring.Transport, nodes, ConnectTimeout, host);
         var answers = await Task.WhenAll(nodes.Select(n => AskAsync(asking, n.Key, n.Value)));
         foreach (var answer in answers)

@@ -46,7 +46,7 @@ internal static class ReadyProgram
             .Nodes.Where(n => n.IsActive)
             .ToDictionary(n => n.Id.Value, n => NodeAddresses.Of(n, definition).Log);
         var ring = new KeyRing(new AuthKeyStore(AuthKeyRules.KeyedBy(arguments.ConfigFile, File.Exists), key));
-        var host = arguments.Node ?? definition.NodeOf(Dns.GetHostName())?.Id.Value;
+        var host = arguments.Node ?? IdentityReader.OwnNode(definition)?.Id.Value;
         await using var asking = new PeerAsking(ring.Transport, nodes, ConnectTimeout, host);
         foreach (var answer in await Task.WhenAll(nodes.Keys.Select(n => AskAsync(asking, n, question))))
             await Console.Out.WriteLineAsync(JsonSerializer.Serialize(answer, ReadinessJson.Default.ReadinessAnswer));

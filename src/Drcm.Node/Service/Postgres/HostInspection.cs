@@ -10,7 +10,7 @@ namespace Drcm.Node.Service.Postgres;
 /// <param name="debian">Settings of the clusters of Debian.</param>
 internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string debian = DatabaseSearch.Debian)
 {
-    private const int PortDefault = 5432;
+    public const int PortDefault = 5432;
 
     public async Task<PostgresHost> RunAsync(CancellationToken cancellationToken)
     {

@@ -17,7 +17,7 @@ namespace Drcm.Node.Service.Postgres;
 
 /// <summary><c>drcm postgres init</c> on the node that has the data: shows what will happen, then has the leader begin
 /// the database. The promotion in the log makes the nodes do the rest.</summary>
-internal sealed class InitHandler
+internal sealed partial class InitHandler
 {
     private static readonly PeerCall<PostgresNeeds, PostgresHost> Call = new(
         PeerKind.DatabaseInit,

@@ -1,4 +1,5 @@
 using Drcm.Node.Host.Files;
+using Drcm.Node.Spool.Identity;
 using Drcm.Node.Spool.Storage;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.Configuration.Reading;
@@ -13,7 +14,7 @@ internal sealed record ReportPlace(string ConfigFile, LocalSettings Local)
     public ClusterDefinition? Definition() => AppliedConfiguration.Read(Local.SpoolDir)?.Places ?? OwnDefinition();
 
     /// <summary>This host's node in its own cm.cfg, which a removed node keeps; null: there is none.</summary>
-    public string? OwnNode() => OwnDefinition()?.NodeOf(Dns.GetHostName())?.Id.Value;
+    public string? OwnNode() => IdentityReader.OwnNode(OwnDefinition())?.Id.Value;
 
     private ClusterDefinition? OwnDefinition() =>
         CmConfigReader.Read(BestEffort.Read(() => LimitedFile.Config(ConfigFile), "")).Definition;

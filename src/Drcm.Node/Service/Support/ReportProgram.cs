@@ -117,7 +117,7 @@ internal static class ReportProgram
         if (named is not null && nodes.Count > 0 && !nodes.ContainsKey(named))
             throw new UsageException($"there is no node {named}; {Nearest.Remedy(named, [.. nodes.Keys])}");
         // A host that is no node has a part too: that may be the problem.
-        var own = (nodes.Count > 0 ? named : null) ?? definition?.NodeOf(Dns.GetHostName())?.Id.Value ?? "this-host";
+        var own = (nodes.Count > 0 ? named : null) ?? IdentityReader.OwnNode(definition)?.Id.Value ?? "this-host";
         var share = (FilesBytesMax - OwnBytesMore) / nodes.Keys.Union([own], StringComparer.Ordinal).Count();
         var (fetcher, whyNot) = Fetcher(place, secrets, named ?? place.OwnNode());
         return await Task.WhenAll(

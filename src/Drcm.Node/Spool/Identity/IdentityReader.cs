@@ -1,3 +1,4 @@
+using Drcm.Node.Host;
 using Drcm.Node.Host.Files;
 using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model;
@@ -30,7 +31,7 @@ internal static class IdentityReader
             Definition = definition,
             Local = local,
             Self = FindSelf(arguments, definition),
-            IsNamed = arguments.Node is not null,
+            IsNamed = arguments.Node is not null || Container.NodeIn(definition) is not null,
             BootId = ReadBootId(),
             AnnouncedBootId = AnnouncedBootId(definition, Environment.GetEnvironmentVariable("DRCM_BOOT_ID")),
             AuthKey = ReadAuthKey(arguments.ConfigFile),
@@ -116,6 +117,10 @@ internal static class IdentityReader
         }
     }
 
+    /// <summary>The node of this host, if no option names it; null: there is none.</summary>
+    public static NodeDefinition? OwnNode(ClusterDefinition? definition) =>
+        Container.NodeIn(definition) ?? definition?.NodeOf(Dns.GetHostName());
+
     private static NodeDefinition FindSelf(DaemonArguments arguments, ClusterDefinition definition)
     {
         if (arguments.Node is { } name)
@@ -126,10 +131,16 @@ internal static class IdentityReader
                     $"its nodes are {string.Join(", ", definition.Nodes.Select(n => n.Id))}"
                 );
         }
-        var hostname = Dns.GetHostName();
-        return definition.NodeOf(hostname)
-            ?? throw new StartupException(
-                $"{arguments.ConfigFile} has no node with hostname {hostname}, which is what uname -n prints here",
+        if (OwnNode(definition) is { } own)
+            return own;
+        throw Container.IsInside
+            ? new StartupException(
+                $"{arguments.ConfigFile} has no node with an address of this container",
+                ConfigDefaults.FixedAddress
+            )
+            : new StartupException(
+                $"{arguments.ConfigFile} has no node with hostname {Dns.GetHostName()}, "
+                    + "which is what uname -n prints here",
                 $"correct the hostname of one of {string.Join(", ", definition.Nodes.Select(n => n.Hostname))}, "
                     + "or name the node with --node"
             );

@@ -31,7 +31,7 @@ internal sealed record NodeIdentity
 
     public required NodeDefinition Self { get; init; }
 
-    /// <summary>True if <c>--node</c> has chosen the node, and not the hostname.</summary>
+    /// <summary>True if <c>--node</c> or a container's address has chosen the node, and not the hostname.</summary>
     public bool IsNamed { get; init; }
 
     /// <summary>Boot ID of the kernel. Files in the run directory are valid for one boot.</summary>

@@ -45,6 +45,12 @@ internal static class PostgresAssembly
         node.Routes.AddCommand<PostgresInitRequest>(
             (call, request, stop) => init.RunAsync(call.Actor, request.Nickname ?? "", stop)
         );
+        node.Routes.Add<PostgresCreatePreviewRequest>(
+            async (_, request, stop) => new(Postgres: await init.PlanCreationAsync(request.Nickname ?? "", stop))
+        );
+        node.Routes.AddCommand<PostgresCreateRequest>(
+            (call, request, stop) => init.CreateAsync(call.Actor, request.Nickname ?? "", stop)
+        );
         node.Routes.AddCommand<PostgresRestartRequest>(
             async (_, request, stop) => await restart.RunAsync(request.Nickname ?? "", stop)
         );

@@ -10,7 +10,7 @@ public static class HostCheck
     /// <param name="file">The file as it was read. The daemon first puts its overridden directories into
     /// <c>Local</c>.</param>
     /// <param name="configPath">Absolute path of the file. The auth key is beside it.</param>
-    /// <param name="node">The node of this host; if null, the node with the host name of this host.</param>
+    /// <param name="node">The node of this host; if null, that of <see cref="OwnNode"/>.</param>
     /// <param name="host">The host.</param>
     /// <returns>Findings by line and column.</returns>
     public static ImmutableArray<Diagnostic> Check(CmConfigFile file, string configPath, NodeId? node, IHostFacts host)
@@ -27,7 +27,7 @@ public static class HostCheck
             ];
         var here = node is { } id
             ? file.Definition?.Nodes.FirstOrDefault(n => n.Id == id)
-            : file.Definition?.NodeOf(host.Hostname);
+            : OwnNode(file.Definition, host);
         if (here is not null)
             found = found.Concat(HostNames.MissingAddresses(here, file.Sources, host));
         else if (file.Definition is { } known)
@@ -56,6 +56,11 @@ public static class HostCheck
         ];
     }
 
+    /// <summary>The node that a daemon without <c>--node</c> would be; null: none.</summary>
+    public static NodeDefinition? OwnNode(ClusterDefinition? definition, IHostFacts host) =>
+        (host.IsContainer ? definition?.NodeAt(host.Addresses.Select(a => IPAddress.Parse(a.Address))) : null)
+        ?? definition?.NodeOf(host.Hostname);
+
     private static bool Serves(NodeDefinition? here, Diagnostic finding) =>
         here is null || finding.Prevents is not { } resource || ReleaseRules.MayRun(here, resource);
 
@@ -65,17 +70,19 @@ public static class HostCheck
         finding.Missing.Length > 0 && StorageCheck.IsOnClusterDisk(file.Definition!, finding.Missing);
 
     private static Diagnostic Unknown(ClusterDefinition definition, NodeId? node, IHostFacts host) =>
-        node is null
+        node is null && host.IsContainer
+            ? Diagnostic.Error(default, "no [CM_NODE] has an address of this container", ConfigDefaults.FixedAddress)
+        : node is null
             ? Diagnostic.Error(
                 default,
                 $"no [CM_NODE] has the hostname of this host, {host.Hostname}",
                 $"write hostname = {host.Hostname} in the section of this node"
             )
-            : Diagnostic.Error(
-                default,
-                $"no [CM_NODE] has the nodename {node}",
-                $"name one of {string.Join(", ", definition.Nodes.Select(n => n.Id))}"
-            );
+        : Diagnostic.Error(
+            default,
+            $"no [CM_NODE] has the nodename {node}",
+            $"name one of {string.Join(", ", definition.Nodes.Select(n => n.Id))}"
+        );
 
     /// <summary>Checks what a node needs to run resources. A witness needs none of it.</summary>
     private static IEnumerable<Diagnostic> Resources(

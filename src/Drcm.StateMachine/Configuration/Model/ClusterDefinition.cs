@@ -110,6 +110,16 @@ public sealed record ClusterDefinition
 
         static string Short(string name) => name.Split('.')[0];
     }
+
+    /// <summary>The only node with a <c>keep_alive_ip</c> among these addresses of a host; null: none or several have
+    /// one. Every host has the loopback addresses, so they do not count.</summary>
+    public NodeDefinition? NodeAt(IEnumerable<IPAddress> addresses)
+    {
+        var own = addresses.Where(a => !IPAddress.IsLoopback(a)).ToHashSet();
+        return Nodes.Where(n => n.KeepAliveAddresses.Any(a => own.Contains(IPAddress.Parse(a)))).ToArray() is [var only]
+            ? only
+            : null;
+    }
 }
 
 /// <summary>The time budget of failure detection. Relations are checked by the reader: see docs/timing.md.</summary>

@@ -12,6 +12,16 @@ public static class ConfigDefaults
 
     public const string SpoolDir = "/var/spool/drcm";
 
+    /// <summary>The environment variable that images of drcm set to 1.</summary>
+    public const string ContainerVariable = "DRCM_CONTAINER";
+
+    /// <summary>The file that a container copies into an empty volume, as its first cm.cfg.</summary>
+    public const string SeedFile = "/seed/cm.cfg";
+
+    /// <summary>The remedy for a container that has no address of a node.</summary>
+    public const string FixedAddress =
+        "each node needs a fixed address: use the network of the host, and its address as keep_alive_ip";
+
     /// <summary>The remedy on a host without cm.cfg.</summary>
     public const string FirstSteps =
         "begin a cluster with drcm cluster init, or join one with the drcm node join that drcm node invite prints";

@@ -101,11 +101,11 @@ internal static class HostNames
             && !IPAddress.IsLoopback(IPAddress.Parse(address))
             && !host.Addresses.Any(a => a.Address == address)
             && UnusableAddress.Reason(address) is null
-        select Diagnostic.Warning(
-            sources.Of(here.Id, "keep_alive_ip"),
-            $"{address}, keep_alive_ip of {here.Id}, is on no interface of this host",
-            "write an address that ip address lists here, or add it to an interface"
-        );
+        let at = sources.Of(here.Id, "keep_alive_ip")
+        let what = $"{address}, keep_alive_ip of {here.Id}, is on no interface of this host"
+        select host.IsContainer && !host.Addresses.Any(a => here.KeepAliveAddresses.Contains(a.Address))
+            ? Diagnostic.Error(at, what, ConfigDefaults.FixedAddress)
+            : Diagnostic.Warning(at, what, "write an address that ip address lists here, or add it to an interface");
 
     /// <summary>Remedy for a name copied from <c>ip address</c>, which appends the other end of a link, and for other
     /// common mistakes.</summary>

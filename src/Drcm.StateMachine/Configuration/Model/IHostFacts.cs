@@ -12,6 +12,9 @@ public interface IHostFacts
 
     bool IsRoot { get; }
 
+    /// <summary>True in a container from an image of drcm.</summary>
+    bool IsContainer => false;
+
     /// <summary>True if libnftables is installed, so that the kernel can gate floating addresses.</summary>
     bool HasNftables { get; }
 

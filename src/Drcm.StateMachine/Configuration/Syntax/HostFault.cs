@@ -54,6 +54,9 @@ public enum HostFaultKind
 
     /// <summary>Crontabs wait until the clock is synchronised. From feature level 6 on.</summary>
     Time,
+
+    /// <summary>The seed of a container differs from the configuration in force. From feature level 6 on.</summary>
+    Seed,
 }
 
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
@@ -73,7 +76,8 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
                 or HostFaultKind.Edit
                 or HostFaultKind.Unwritten
                 or HostFaultKind.Unsteady
-                or HostFaultKind.Time;
+                or HostFaultKind.Time
+                or HostFaultKind.Seed;
 
     /// <param name="check">As <c>check:haproxy</c>.</param>
     public static string OfUnsteady(string check) => new HostFault(HostFaultKind.Unsteady, check).ToString();
@@ -108,6 +112,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Room => $"{node} runs out of room",
             HostFaultKind.File => $"{Subject} differs between the nodes",
             HostFaultKind.Edit => $"the cm.cfg of {node} has changes that are not in force",
+            HostFaultKind.Seed => $"{ConfigDefaults.SeedFile} of {node} is not the configuration in force",
             HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
             HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
             HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
@@ -130,6 +135,8 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Room => "free space on that disk",
             HostFaultKind.File => "if that is not intended, copy the right one to the other nodes",
             HostFaultKind.Edit => "drcm config diff there shows all of them",
+            HostFaultKind.Seed =>
+                $"if it is newer, run drcm config apply {ConfigDefaults.SeedFile} there; otherwise update that file",
             HostFaultKind.Unwritten => "make it writable, and drcm writes it. Do not apply that old file",
             HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
             HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",

@@ -11,7 +11,7 @@ namespace Drcm.StateMachine.Decisions.Databases;
 /// <summary>The point of no return of a major upgrade: one event has the new row and the new history.</summary>
 public static class UpgradeDatabase
 {
-    /// <summary>Whether the text is the configuration in force, with that cluster and programs for the database.</summary>
+    /// <summary>Whether the text is the configuration in force, except for that cluster and those programs.</summary>
     /// <param name="canonical">See <see cref="CanonicalText"/>.</param>
     public static bool HasOnlyNewRow(
         ClusterState state,

@@ -208,6 +208,7 @@ public static partial class ControlProtocol
             or SyncPush
             or AsideRestore
             or PostgresRestart
+            or PostgresCreate
             or DatabaseJob
             or AuditVerify
             or AuditRebuild

@@ -41,8 +41,9 @@ public sealed class SiteDataTests : IDisposable
         var said = await RunAsync(
             "packaging/image/entrypoint",
             "2>/dev/null || :",
-            """
-            mkdir -p data etc/cron.d; echo '* * * * * root mine' >etc/cron.d/own
+            $"""
+            {Mounted("ext4")}
+            mkdir -p etc/cron.d; echo '* * * * * root mine' >etc/cron.d/own
             echo '* * * * * root /usr/sbin/drcmd cron-exec /run/drcm cron:jobs -- job' >etc/cron.d/jobs
             """,
             "grep -r . etc/cron.d"
@@ -50,6 +51,35 @@ public sealed class SiteDataTests : IDisposable
 
         Assert.Matches(@"(^|\n)etc/cron.d/\.own\.drcm-old-[0-9a-f]{8}:[* ]+root mine\n$", said);
         Assert.DoesNotContain("cron-exec", said, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ext4", "data", "drcmd ran\nstop-postgres now\nexit 3\n")]
+    [InlineData("tmpfs", "data", "is no volume")]
+    [InlineData("ext4", "data/log", "is no volume")]
+    public async Task Entrypoint_OnlyWithAVolume_RunsTheDaemonAndThenStopsPostgres(
+        string type,
+        string point,
+        string expected
+    )
+    {
+        _shell.StandIn("drcmd", "echo drcmd ran; exit 3");
+
+        var said = await RunAsync(
+            "packaging/image/entrypoint",
+            "2>&1 || echo exit $?",
+            $"""
+            {Mounted(type, point)}
+            mkdir -p usr/lib/drcm; echo 'echo stop-postgres $1' | install /dev/stdin usr/lib/drcm/stop-postgres
+            """,
+            ""
+        );
+
+        Assert.Contains(expected, said, StringComparison.Ordinal);
+        Assert.NotEqual(
+            said.Contains("drcmd ran", StringComparison.Ordinal),
+            said.Contains("exit 1", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -65,12 +95,16 @@ public sealed class SiteDataTests : IDisposable
         Assert.Matches("^mine\ncrontab.sh: the template .* is the installed file", said);
     }
 
+    private static string Mounted(string type, string point = "data") =>
+        $"mkdir -p data proc/self; echo 9 1 8:1 / $dir/{point} rw - {type} disk rw >proc/self/mountinfo";
+
     private async Task<string> RunAsync(string script, string arguments, string before, string after)
     {
         var result = await _shell.RunAsync(
             $"""
             set -e; cd $dir
-            sed -E "s,(^|\W)/(etc|var|run|data|seed)\b,\1$dir/\2,g" {RepositoryScripts.Root}/{script} >script
+            sed -E "s,(^|\W)/(etc|var|run|data|seed|proc/self|usr/lib/drcm)\b,\1$dir/\2,g" \
+                {RepositoryScripts.Root}/{script} >script
             chmod +x script
             {before}
             ./script {arguments}

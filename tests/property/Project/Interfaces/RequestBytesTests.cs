@@ -126,6 +126,8 @@ public sealed class RequestBytesTests
         ),
         (new PostgresPreviewRequest("shop"), "postgres_preview name='shop'"),
         (new PostgresInitRequest("shop"), "postgres_init name='shop'"),
+        (new PostgresCreatePreviewRequest("shop"), "postgres_create_preview name='shop'"),
+        (new PostgresCreateRequest("shop"), "postgres_create name='shop'"),
         (new PostgresRestartRequest("shop"), "postgres_restart name='shop'"),
         (new PostgresAcceptLossRequest("shop", "n1"), "postgres_accept_loss name='shop' node='n1'"),
         (new PostgresOtherDataRequest("shop", "n1"), "postgres_other_data name='shop' node='n1'"),

@@ -31,6 +31,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian, stri
                 $"{cluster.TrimEnd('/')}.log"
             )
             : await FindDebianClusterAsync(cluster, cancellationToken);
+        ContainerNeeds.Require(files.Data);
         _ = await ProgramsForAsync(files, cancellationToken);
         // An interrupted pg_rewind leaves the settings in the data directory empty, or as those of the primary.
         var saved = $"{files.Data}.{DatabaseFiles.SavedEnding}/{DatabaseFiles.SavedName}";

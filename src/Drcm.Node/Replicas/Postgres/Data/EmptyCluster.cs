@@ -41,7 +41,19 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         string programs = ""
     )
     {
-        var search = new DatabaseSearch(debian, programs);
+        var missing = await FindAsync(cluster, new DatabaseSearch(debian, programs), debian, cancellationToken);
+        if (missing is not null)
+            ContainerNeeds.Require(missing.Data.Length > 0 ? missing.Data : DebianData + cluster);
+        return missing;
+    }
+
+    private static async Task<EmptyCluster?> FindAsync(
+        string cluster,
+        DatabaseSearch search,
+        string debian,
+        CancellationToken cancellationToken
+    )
+    {
         if (Path.IsPathRooted(cluster))
             return IsEmpty(cluster)
                 ? new EmptyCluster(cluster, await search.VersionForAsync(cluster, cancellationToken), cluster)
@@ -65,18 +77,42 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
             : null;
     }
 
+    /// <summary>Creates a cluster that the first base backup will replace.</summary>
     /// <exception cref="DatabaseException">It cannot be created.</exception>
     public async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        if (await InitAsync(Data.Length == 0 ? [] : ["-A", "peer"], cancellationToken) is { } files)
+            files.Owner.Store(files.Untouched, "");
+    }
+
+    /// <summary>Creates a cluster for the first primary. Its locale sorts alike in all images and distributions.
+    /// </summary>
+    /// <exception cref="DatabaseException">It cannot be created.</exception>
+    public Task CreateFirstAsync(CancellationToken cancellationToken) =>
+        InitAsync(
+            [
+                "--encoding=UTF8",
+                "--locale=C.UTF-8",
+                "--data-checksums",
+                "--auth-local=peer",
+                "--auth-host=scram-sha-256",
+            ],
+            cancellationToken
+        );
+
+    /// <param name="options">For <c>initdb</c>, which refuses a folder that is not empty.</param>
+    /// <returns>Null: Debian has chosen the folder.</returns>
+    private async Task<DatabaseFiles?> InitAsync(string[] options, CancellationToken cancellationToken)
     {
         var owner = DatabaseSearch.DefaultOwner();
         if (Data.Length == 0)
         {
             await DatabasePrograms.RunHereAsync(
-                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')],
+                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/'), "--", .. options],
                 Timeout,
                 cancellationToken
             );
-            return;
+            return null;
         }
         if (new FileInfo(Data).LinkTarget is { } target && !Directory.Exists(Data))
             throw new DatabaseException(
@@ -84,13 +120,8 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
             );
         _ = BestEffort.Do(() => MakeFolder(owner), why => throw new DatabaseException(why));
         var files = new DatabaseFiles(Data, "", Search.ProgramsOf(Version), Version, owner, "");
-        _ = await new DatabasePrograms(files).RunAsync(
-            "initdb",
-            ["-D", Data, "-A", "peer"],
-            Timeout,
-            cancellationToken
-        );
-        owner.Store(files.Untouched, "");
+        _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, .. options], Timeout, cancellationToken);
+        return files;
     }
 
     private void MakeFolder(Account owner)

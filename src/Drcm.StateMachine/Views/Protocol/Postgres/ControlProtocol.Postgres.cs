@@ -9,6 +9,13 @@ public static partial class ControlProtocol
     /// <summary>Begins a replicated database with the data of the node that is asked.</summary>
     public const string PostgresInit = "postgres_init";
 
+    /// <summary>Reports what <see cref="PostgresCreate"/> would do, and changes nothing.</summary>
+    public const string PostgresCreatePreview = "postgres_create_preview";
+
+    /// <summary>Creates an empty PostgreSQL on the node that is asked, and begins a replicated database with it.
+    /// </summary>
+    public const string PostgresCreate = "postgres_create";
+
     /// <summary>Reports other databases in the place of copies: on the nodes that a file adds, or on one node.
     /// </summary>
     public const string PostgresOtherData = "postgres_other_data";

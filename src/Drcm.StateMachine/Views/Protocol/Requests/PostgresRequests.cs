@@ -6,6 +6,13 @@ public sealed record PostgresPreviewRequest(string? Nickname) : ControlRequest(C
 /// <summary>A request to begin a replicated database with the data of the node that is asked.</summary>
 public sealed record PostgresInitRequest(string? Nickname) : ControlRequest(ControlProtocol.PostgresInit);
 
+/// <summary>A request for what a <see cref="PostgresCreateRequest"/> would do.</summary>
+public sealed record PostgresCreatePreviewRequest(string? Nickname)
+    : ControlRequest(ControlProtocol.PostgresCreatePreview);
+
+/// <summary>A request to begin a replicated database without data, on the node that is asked.</summary>
+public sealed record PostgresCreateRequest(string? Nickname) : ControlRequest(ControlProtocol.PostgresCreate);
+
 /// <summary>A request to restart the replica on the node that is asked.</summary>
 public sealed record PostgresRestartRequest(string? Nickname) : ControlRequest(ControlProtocol.PostgresRestart);
 

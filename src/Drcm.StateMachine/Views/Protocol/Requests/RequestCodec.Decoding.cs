@@ -171,6 +171,8 @@ public static partial class RequestCodec
         {
             ControlProtocol.PostgresPreview => new PostgresPreviewRequest(wire.Name),
             ControlProtocol.PostgresInit => new PostgresInitRequest(wire.Name),
+            ControlProtocol.PostgresCreatePreview => new PostgresCreatePreviewRequest(wire.Name),
+            ControlProtocol.PostgresCreate => new PostgresCreateRequest(wire.Name),
             ControlProtocol.PostgresRestart => new PostgresRestartRequest(wire.Name),
             ControlProtocol.PostgresAcceptLoss => new PostgresAcceptLossRequest(wire.Name, wire.Node),
             ControlProtocol.PostgresOtherData => new PostgresOtherDataRequest(wire.Name, wire.Node, wire.File),

@@ -151,6 +151,8 @@ public static partial class RequestCodec
         {
             PostgresPreviewRequest r => wire with { Name = r.Nickname },
             PostgresInitRequest r => wire with { Name = r.Nickname },
+            PostgresCreatePreviewRequest r => wire with { Name = r.Nickname },
+            PostgresCreateRequest r => wire with { Name = r.Nickname },
             PostgresRestartRequest r => wire with { Name = r.Nickname },
             PostgresAcceptLossRequest r => wire with { Name = r.Nickname, Node = r.Node },
             PostgresOtherDataRequest r => wire with { Name = r.Nickname, Node = r.Node, File = r.ConfigText },

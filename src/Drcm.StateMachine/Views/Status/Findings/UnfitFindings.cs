@@ -50,7 +50,8 @@ internal static class UnfitFindings
                 || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false)
             )
             {
-                var isNote = isExpected || fault?.Kind is HostFaultKind.File or HostFaultKind.Push;
+                var isNote =
+                    isExpected || fault?.Kind is HostFaultKind.File or HostFaultKind.Push or HostFaultKind.Seed;
                 yield return new(
                     isNote ? HealthLevel.Good : HealthLevel.Degraded,
                     "check-bad",
