@@ -135,9 +135,9 @@ end
 
 begin "the container is paused"
 # Without cgroups, Podman cannot pause.
-typed "$old" 'podman pause drcm || podman exec drcm kill -STOP -1'
+typed "$old" 'podman pause drcm || podman exec drcm sh -c "kill -STOP -1"'
 until_taken_over
-typed "$old" 'podman unpause drcm || podman exec drcm kill -CONT -1'
+typed "$old" 'podman unpause drcm || podman exec drcm sh -c "kill -CONT -1"'
 end
 
 begin "one volume is lost"
