@@ -65,7 +65,7 @@ shop, $address
 [CM_GROUPS]
 shop, postgres:shop, ip:shop, nodes=all
 END
-    for k in 1 2 3; do printf '[CM_NODE]\nnodename = n%s\nhostname = n%s\nkeep_alive_ip = %s\n' $k $k "$net.1$k"; done
+    for k in 1 2 3; do printf '%s\n' '[CM_NODE]' "nodename = n$k" "hostname = n$k" "keep_alive_ip = $net.1$k"; done
 }
 
 prepare() {
@@ -154,9 +154,8 @@ end
 
 begin "the image has another major version"
 # The same programs stand in for version 50.
-printf 'FROM %s\nRUN mv /usr/lib/postgresql/%s /usr/lib/postgresql/50\n' "$image" "$installed" |
-    put /root/other/Containerfile "$asked"
-typed "$asked" 'podman build -q --network host -t localhost/drcm:other other'
+typed "$asked" "podman create --name other $image && cd \$(podman mount other)/usr/lib/postgresql && mv $installed 50"
+typed "$asked" 'podman commit -q other localhost/drcm:other'
 start_with "$asked" localhost/drcm:other
 until_status "$old" "advises(\"PostgreSQL $installed is needed, and this host has PostgreSQL 50\")"
 typed "$asked" "test ! -e $volume/postgres/postmaster.pid"
