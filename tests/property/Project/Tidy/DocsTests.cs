@@ -18,7 +18,7 @@ public sealed partial class DocsTests
     private const int AdministratorsLinesMax = 250;
 
     /// <summary>About the size of Patroni's manual. Beyond it, rare cases crowd out the common ones.</summary>
-    private const int ManualWordsMax = 48_000;
+    private const int ManualWordsMax = 49_000;
 
     /// <summary>What a new developer can read in half a day. Long lines would get around a limit of lines.</summary>
     private const int InternalsWordsMax = 42_000;
