@@ -59,7 +59,7 @@ internal sealed class HostWatch(NodeId self, string runDir, NodeLoop loop, Clock
             : [];
 
     private UnfitReport[] OfFiles() =>
-        Container.IsInside ? [.. OfRoom(), .. UnappliedEdit.OfSeed(loop.State, ConfigDefaults.SeedFile)] : OfRoom();
+        Container.IsInside ? [.. OfRoom(), .. UnappliedEdit.OfSeed(loop.State, HostFault.SeedFile)] : OfRoom();
 
     private UnfitReport[] OfRoom()
     {

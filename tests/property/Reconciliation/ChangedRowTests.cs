@@ -158,6 +158,7 @@ public sealed class ChangedRowTests
         (typeof(PostgresDefinition), nameof(PostgresDefinition.PhysicalSlots), "", "barman", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BackupCommand), "", "pgbackrest", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BackupMaxHours), 0, 26, Counts.AtOnce),
+        (typeof(PostgresDefinition), nameof(PostgresDefinition.Programs), "", "/opt/pg/bin", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Remote), "", "n2", Counts.AtOnce),
         (
             typeof(PostgresDefinition),
@@ -308,6 +309,7 @@ public sealed class ChangedRowTests
             "PhysicalSlots",
             "BackupCommand",
             "BackupMaxHours",
+            "Programs",
         ];
         foreach (var (type, name, before, after, _) in Decided)
         {

@@ -15,9 +15,6 @@ public static class ConfigDefaults
     /// <summary>The environment variable that images of drcm set to 1.</summary>
     public const string ContainerVariable = "DRCM_CONTAINER";
 
-    /// <summary>The file that a container copies into an empty volume, as its first cm.cfg.</summary>
-    public const string SeedFile = "/seed/cm.cfg";
-
     /// <summary>The remedy for a container that has no address of a node.</summary>
     public const string FixedAddress =
         "each node needs a fixed address: use the network of the host, and its address as keep_alive_ip";

@@ -66,6 +66,9 @@ public enum HostFaultKind
 /// finding.</param>
 public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
 {
+    /// <summary>The file that a container copies into an empty volume, as its first cm.cfg.</summary>
+    public const string SeedFile = "/seed/cm.cfg";
+
     /// <summary>Longer paths are cut, so that a name fits into an event.</summary>
     private const int SubjectCharsMax = 200;
 
@@ -112,7 +115,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Room => $"{node} runs out of room",
             HostFaultKind.File => $"{Subject} differs between the nodes",
             HostFaultKind.Edit => $"the cm.cfg of {node} has changes that are not in force",
-            HostFaultKind.Seed => $"{ConfigDefaults.SeedFile} of {node} is not the configuration in force",
+            HostFaultKind.Seed => $"{SeedFile} of {node} is not the configuration in force",
             HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
             HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
             HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
@@ -135,8 +138,7 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
             HostFaultKind.Room => "free space on that disk",
             HostFaultKind.File => "if that is not intended, copy the right one to the other nodes",
             HostFaultKind.Edit => "drcm config diff there shows all of them",
-            HostFaultKind.Seed =>
-                $"if it is newer, run drcm config apply {ConfigDefaults.SeedFile} there; otherwise update that file",
+            HostFaultKind.Seed => $"if it is newer, run drcm config apply {SeedFile} there; otherwise update that file",
             HostFaultKind.Unwritten => "make it writable, and drcm writes it. Do not apply that old file",
             HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
             HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",

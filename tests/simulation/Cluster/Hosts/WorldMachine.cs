@@ -262,7 +262,9 @@ internal sealed class WorldMachine(World world, WorldHost host)
         var thing = ThingOf(row);
         foreach (var (other, former) in _present)
         {
-            if (other != thing && former.Id.Nickname == row.Id.Nickname)
+            // An address often has the nickname of its service.
+            var mayBeSame = former is IpAddressDefinition == row is IpAddressDefinition;
+            if (other != thing && former.Id.Nickname == row.Id.Nickname && mayBeSame)
                 world.Fail($"{host.Id} starts {thing} beside {other}, which {row.Id} stood for before");
         }
         if (_present.ContainsKey(thing) && IsProgram(row))

@@ -21,20 +21,23 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
     /// <param name="three">Shell text for node3, which is then a second backup; null: it is a witness.</param>
     /// <param name="more">Further sections, with a group that places the address.</param>
+    /// <param name="timing">Null: no node is ever declared down.</param>
     public static async Task<SyncCluster> StartAsync(
         string row,
         string one,
         string two,
         string? program = null,
         string? three = null,
-        string more = ""
+        string more = "",
+        ClusterTiming? timing = null
     )
     {
         Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
+        timing ??= ClusterTiming.Calm;
         var configuration = $"""
             [CM_SERVER]
             http_port = 0
-            {ClusterTiming.Calm.Lines}
+            {timing.Lines}
             initdead = 600
             failback = manual
             logfile = drcm.log
@@ -58,7 +61,7 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
             keep_alive_ip = 10.88.0.13
             {(three is null ? "witness = 1" : "node_backup_floating_ip_addrs = node1:front")}
             """;
-        var hosts = await ClusterOfHosts.CreateAsync(ClusterTiming.Calm, configuration, 3, Test);
+        var hosts = await ClusterOfHosts.CreateAsync(timing, configuration, 3, Test);
         var made = new SyncCluster(hosts);
         await hosts.ReadyAsync(async () =>
         {
