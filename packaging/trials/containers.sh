@@ -3,6 +3,7 @@
 # says, and harms them while a client records its acknowledged rows. The image is of make image PACKAGES=postgresql-NN.
 # The hosts (see manual.sh) have podman and docker-compose, and no drcm. This machine has psql and python3.
 # DRCM_COMPOSE: another program of Compose, which is copied to the hosts. DRCM_PREPARE: as for try-images.sh.
+# The program that makes the hosts also knows "freeze K" and "thaw K".
 # shellcheck disable=SC2016,SC2317 # jq and the hosts expand the variables; until_true calls functions by their names.
 set -euo pipefail
 
@@ -134,10 +135,11 @@ until_true "$patience" "n$old has no address" lacks_address "$old"
 end
 
 begin "the container is paused"
-# Without cgroups, Podman cannot pause.
-typed "$old" 'podman pause drcm || podman exec drcm sh -c "kill -STOP -1"'
+# Without cgroups, Podman cannot pause. The same freezer then holds the whole host.
+on "$old" podman pause drcm || "$hosts" freeze "$old"
 until_taken_over
-typed "$old" 'podman unpause drcm || podman exec drcm sh -c "kill -CONT -1"'
+"$hosts" thaw "$old" || true
+on "$old" podman unpause drcm || true
 end
 
 begin "one volume is lost"

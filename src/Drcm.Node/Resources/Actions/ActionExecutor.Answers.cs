@@ -13,6 +13,8 @@ internal sealed partial class ActionExecutor
 {
     private const int SigCont = 18;
 
+    private static readonly TimeSpan UsualStart = TimeSpan.FromSeconds(ResourceDefinition.StartSecondsDefault);
+
     /// <summary>Resources that have not answered, and have not been stopped since.</summary>
     private readonly ConcurrentDictionary<ResourceId, bool> _unanswered = new();
 
@@ -20,7 +22,7 @@ internal sealed partial class ActionExecutor
 
     /// <summary>A start or monitor has succeeded only if the resource answers. One that has just been started gets
     /// <c>start_timeout</c> for that. Its monitor runs meanwhile, so that a crash does not cost that time. Neither
-    /// do errors in a planned move, unless cm.cfg sets that time: the former node could serve the clients.</summary>
+    /// do errors in a planned move, unless cm.cfg raises that time: the former node could serve the clients.</summary>
     /// <param name="result">That of the script.</param>
     private async Task<ActionResult> AwaitAnswerAsync(
         ActionRequest request,
@@ -43,8 +45,8 @@ internal sealed partial class ActionExecutor
                     !isStarting ? ""
                     : Stopwatch.GetElapsedTime(began) >= resource.StartTimeout.Time
                         ? $"after start_timeout ({Words.Seconds(resource.StartTimeout)}), "
-                    : bad.IsError && request.MayGoBack && resource.StartTimeout.IsOpen
-                        ? "in a planned move without start_timeout, "
+                    : bad.IsError && request.MayGoBack && resource.StartTimeout.Time <= UsualStart
+                        ? "in a planned move, "
                     : null;
                 if (when is not null)
                 {

@@ -30,6 +30,11 @@ public sealed class CreatedDatabaseStories
         await RefusedAsync(shop[1], "node3 is not ready");
         await ShopCluster.RunAsync(shop[3], $"rm -r {Folder}");
 
+        await ShopCluster.RunAsync(shop[2], $"echo '/dev/sdz {Folder} ext4 defaults' >>/etc/fstab");
+        await RefusedAsync(shop[1], $"{Folder} of /etc/fstab is not mounted");
+        await RefusedAsync(shop[2], $"{Folder} of /etc/fstab is not mounted");
+        await ShopCluster.RunAsync(shop[2], "sed -i /sdz/d /etc/fstab");
+
         await shop[3].TerminateAsync(Test);
         await RefusedAsync(shop[1], "node3 does not answer");
         await shop[3].StartAsync(Test);

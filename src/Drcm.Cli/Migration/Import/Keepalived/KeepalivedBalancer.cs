@@ -41,6 +41,8 @@ internal sealed class KeepalivedBalancer(
             $"# Made by drcm import from keepalived.conf. The unit {LoadBalancer.Unit} reads it: keepalived.conf(5)\n"
             + (globals.Length == 0 ? "" : $"global_defs {{\n{globals}}}\n")
             + blocks;
+        if (cluster.Balancer.Contains("\n@", StringComparison.Ordinal))
+            cluster.Leave($"a line of {LoadBalancer.FileName} with @NAME applies only where uname -n prints that name");
         AddRows();
         Warn([.. _directors.SelectMany(d => d.Entries).Where(e => e.Name == Server)]);
     }

@@ -33,7 +33,7 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     /// <param name="debian">Settings of the clusters of Debian.</param>
     /// <param name="programs">The option of that name.</param>
     /// <returns>Null: the cluster has data.</returns>
-    /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
+    /// <exception cref="DatabaseException">PostgreSQL is not installed, or its disk is not mounted.</exception>
     public static async Task<EmptyCluster?> OfAsync(
         string cluster,
         CancellationToken cancellationToken,
@@ -42,9 +42,14 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     )
     {
         var missing = await FindAsync(cluster, new DatabaseSearch(debian, programs), debian, cancellationToken);
-        if (missing is not null)
-            ContainerNeeds.Require(missing.Data.Length > 0 ? missing.Data : DebianData + cluster);
-        return missing;
+        if (missing is null)
+            return null;
+        var data = missing.Data.Length > 0 ? missing.Data : DebianData + cluster;
+        ContainerNeeds.Require(data);
+        // That disk may have the database.
+        return Tablespace.UnmountedAbove(FileFacts.RealPath(data), Tablespace.MountsAtBoot) is { } point
+            ? throw new DatabaseException($"{point} of {Tablespace.MountsAtBoot} is not mounted; mount it")
+            : missing;
     }
 
     private static async Task<EmptyCluster?> FindAsync(

@@ -11,7 +11,7 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="Location">On the primary. Other nodes have the same <see cref="TablespaceLink.PlaceOf"/>.</param>
 internal sealed record Tablespace(string Number, string Location, long Bytes)
 {
-    private const string MountsAtBoot = "/etc/fstab";
+    public const string MountsAtBoot = "/etc/fstab";
 
     /// <summary>Lists the linked tablespaces. A tablespace without a link is copied with the data directory.</summary>
     private const string Question = """
@@ -84,7 +84,7 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
         $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
     /// <returns>A mount point of the table that would cover the folder; null: there is none.</returns>
-    private static string? UnmountedAbove(string folder, string table)
+    public static string? UnmountedAbove(string folder, string table)
     {
         var mounted = MountEntry.All().Where(m => Contains(m.Point, folder)).Max(m => (int?)m.Point.Length) ?? 1;
         return BestEffort

@@ -23,7 +23,7 @@ internal static class OptionKeys
         ),
         Limit(
             "start_timeout",
-            60,
+            ResourceDefinition.StartSecondsDefault,
             open: 60,
             r => r.StartTimeout,
             (r, value) => r with { StartTimeout = value },

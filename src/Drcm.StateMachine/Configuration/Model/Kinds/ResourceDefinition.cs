@@ -6,6 +6,9 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// are members here, which each kind implements.</summary>
 public abstract record ResourceDefinition
 {
+    /// <summary>The default of <c>start_timeout</c>.</summary>
+    public const int StartSecondsDefault = 60;
+
     private protected ResourceDefinition() { }
 
     public required ResourceId Id { get; init; }

@@ -138,7 +138,9 @@ internal static class SlotFindings
     private static Finding WithoutRole(ClusterStatus status, SlotLine[] slots)
     {
         var (role, names) = (slots[0].Role!, Grouped(status, slots.Contains));
-        var why = role.Nodes.IsEmpty ? $"no node has the role {role.Check}" : Role.Doubled(role.Check, role.Nodes);
+        var why = role.Nodes.IsEmpty
+            ? $"none of its nodes reports the role {role.Check}"
+            : Role.Doubled(role.Check, role.Nodes);
         var remedy = $"ask the program that elects it; drcm why {Quoted(names[0])} shows the result on each node";
         return Several(Critical, "not-running", names, $"running nowhere, because {why}", remedy) with
         {

@@ -68,20 +68,25 @@ public sealed class AnswerTests : IDisposable
 
     /// <summary>The server gives that answer until the monitor has run, and then a good one.</summary>
     [Theory]
-    [InlineData(502, true, true, ActionOutcome.Failed)]
-    [InlineData(503, true, true, ActionOutcome.Succeeded)]
-    [InlineData(502, false, true, ActionOutcome.Succeeded)]
-    [InlineData(502, true, false, ActionOutcome.Succeeded)]
+    [InlineData(502, true, "", ActionOutcome.Failed)]
+    [InlineData(503, true, "", ActionOutcome.Succeeded)]
+    [InlineData(502, false, "", ActionOutcome.Succeeded)]
+    [InlineData(502, true, ", start_timeout=61", ActionOutcome.Succeeded)]
     public async Task Start_AnswersWithErrors_FailsEarlyOnlyIfItMayGoBack(
         int status,
         bool mayGoBack,
-        bool isOpen,
+        string option,
         ActionOutcome expected
     )
     {
         using var server = new HttpCatcher();
         var watched = _bench.Directory["watched"];
-        var web = Slow(watch: $"touch {watched}") with { Answers = server.Url, StartTimeout = new(Long, isOpen) };
+        var file = CmConfigReader.Read(
+            $"[CM_SERVER]\n[CM_SERVICES]\nweb, nginx, nodes=a\n[CM_OPTIONS]\nservice:web, answers=80{option}\n"
+                + "[CM_NODE]\nnodename = a\nhostname = a\nkeep_alive_ip = 127.0.0.1\n"
+        );
+        var timeout = file.Definition!.Resources[0].StartTimeout;
+        var web = Slow(watch: $"touch {watched}") with { Answers = server.Url, StartTimeout = timeout };
         var request = _bench.Request(web, ActionKind.Start) with { MayGoBack = mayGoBack };
 
         var start = _bench.Actions.RunAsync(request, Test);
