@@ -21,7 +21,7 @@ public sealed class RefusedUpgradeStories
 
         await RefusesAsync("18.1", "is no major version");
         await RefusesAsync("13", "name a higher version");
-        await RefusesAsync("99", "install its server package");
+        await RefusesAsync("99", "install the server package of 99");
         foreach (var daemon in shop.Hosts.Daemons)
             await ShopCluster.RunAsync(daemon, "owner mkdir /var/copied/fast");
         await ShopCluster.RunAsync(shop[1], "sql \"create tablespace fast location '/var/copied/fast'\"");
