@@ -86,7 +86,8 @@ internal sealed class Plan(ClusterState state)
     /// <summary>Makes the owner of a slot stop it, after the slots that need it.</summary>
     public void Revoke(SlotState slot, Cause cause) => Revoke([slot], cause, []);
 
-    /// <summary>Makes the owner stop slots that move together, after the slots that need them.</summary>
+    /// <summary>Makes the owner stop slots that move together, after the slots that need them. For a move of a
+    /// database or a disk, it orders the switchover instead, and revokes nothing yet.</summary>
     /// <param name="names">Names of the slots for the sentence; none: the slot's own name is used.</param>
     /// <param name="waiting">Slots whose own stop waits for this one.</param>
     public void Revoke(

@@ -85,7 +85,7 @@ internal sealed class ManagingSteps(
         postgres.RewindMarker.Remove();
         context.StateFile.BeginAnew();
         context.Settings.Forget();
-        context.Agreement.Forget();
+        context.ReplaceConsent.Forget();
         if (wasPrimary)
             context.Notice(
                 $"{context.Database}: this node had the primary; to run it without drcm, "

@@ -66,7 +66,8 @@ internal sealed class OrderRunner
         );
 
     /// <summary>The periodic check after an order: keeps the server in the ordered state, and collects its
-    /// problems.</summary>
+    /// problems. What may stop or reconnect the server stands here, and all other work in
+    /// <see cref="ServerUpkeep"/>.</summary>
     /// <exception cref="DatabaseException">The order has to be repeated.</exception>
     /// <exception cref="IOException">A disk operation failed; it may be repeated.</exception>
     public async Task RunUpkeepAsync(ReplicaOrder order, CancellationToken cancellationToken)

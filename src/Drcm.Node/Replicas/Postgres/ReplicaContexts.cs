@@ -69,7 +69,7 @@ internal sealed class ReplicaContexts(
     public async Task<ReplicaContext> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
     {
         var name = row.Id.Nickname;
-        var hasJoinConsent = AgreementOf(name).TakeJoin(row.Cluster);
+        var hasJoinConsent = ConsentOf(name).TakeJoin(row.Cluster);
         await new UpgradeStateFile(StateFileOf(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
         var programs = CurrentRow(row).Programs;
         if (
@@ -85,8 +85,8 @@ internal sealed class ReplicaContexts(
         _dataDirectories[row.Cluster] = files.Data;
         // Kept data may be in use again, as on the way back from a major upgrade.
         Safety.Release(files.Data);
-        if (hasJoinConsent && Agreement.NameOf(files) is { } data)
-            AgreementOf(name).Store(new Agreed(data, "the operator of drcm node join"));
+        if (hasJoinConsent && ReplaceConsent.Fingerprint(files) is { } data)
+            ConsentOf(name).Store(new Consent(data, "the operator of drcm node join"));
         // After a major upgrade, the row names other data and their programs.
         var choice = new ProgramChoice(files, programs, () =>
             CurrentRow(row) is var now && now.Cluster == row.Cluster ? now.Programs : programs
@@ -151,7 +151,7 @@ internal sealed class ReplicaContexts(
         };
     }
 
-    public Agreement AgreementOf(string database) => new(PathOf(database), Time);
+    public ReplaceConsent ConsentOf(string database) => new(PathOf(database), Time);
 
     private IEnumerable<string> LiveDataDirectories() =>
         configured()

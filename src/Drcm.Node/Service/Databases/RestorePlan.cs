@@ -179,7 +179,7 @@ internal sealed class RestorePlan : IJobPlan
         var request = new DatabaseRestoredRequest(_job.Database.Nickname, _self, _finished.Copy, _finished.End, Source);
         return _staysStopped
             ? _job.CommandAsync(request)
-            : new PrimarySteps(_job, _slot).WhileStoppedAsync(() => _job.CommandAsync(request));
+            : new PrimaryJobSteps(_job, _slot).WhileStoppedAsync(() => _job.CommandAsync(request));
     }
 
     /// <summary>This node may apply the entries later than the leader has answered.</summary>
@@ -190,6 +190,6 @@ internal sealed class RestorePlan : IJobPlan
                 ? null
                 : "this node has not read the entry of the restore"
         );
-        await new PrimarySteps(_job, _slot).UntilServingAsync();
+        await new PrimaryJobSteps(_job, _slot).UntilServingAsync();
     }
 }

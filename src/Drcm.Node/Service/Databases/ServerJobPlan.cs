@@ -21,7 +21,7 @@ internal sealed class ServerJobPlan : IJobPlan
     private readonly RunningDatabase _database;
     private readonly DatabaseLine _line;
     private readonly string _primary;
-    private readonly PrimarySteps _ofPrimary;
+    private readonly PrimaryJobSteps _ofPrimary;
     private readonly string? _word;
 
     /// <summary>The node that the operator has named; null: none.</summary>
@@ -38,7 +38,7 @@ internal sealed class ServerJobPlan : IJobPlan
     {
         (_job, _database, _line, _primary) = (job, database, database.Line, database.Primary);
         (_word, _node) = (request.Job, request.Node);
-        _ofPrimary = new PrimarySteps(job, database.Slot);
+        _ofPrimary = new PrimaryJobSteps(job, database.Slot);
         _lowers = _line.Copies.Any(c => c.Node == _primary && c.HasLowerLimit);
     }
 

@@ -11,7 +11,7 @@ namespace Drcm.Node.Service.Databases;
 /// <param name="target">The node that the operator has named; null: the first one that can take over.</param>
 internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? target) : IJobPlan
 {
-    private readonly PrimarySteps _primary = new(job, database.Slot);
+    private readonly PrimaryJobSteps _primary = new(job, database.Slot);
 
     public ImmutableArray<string> Nodes => database.Nodes;
 
@@ -87,7 +87,7 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
         try
         {
             await _primary.WhileRequestedAsync(MoveTo(node), end: new ResourceMoveRequest(Slot, Target: null), () =>
-                job.UntilAsync(PrimarySteps.ServingTimeout, WhyNotDone)
+                job.UntilAsync(PrimaryJobSteps.ServingTimeout, WhyNotDone)
             );
             if (isCancelled)
                 await TakeBackAsync(before, pin);
@@ -107,7 +107,7 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
     /// <param name="pin">The slot with the operator's move that this one has replaced; null: there was none.</param>
     private async Task TakeBackAsync(LogIndex? promotion, SlotState? pin)
     {
-        await job.UntilAsync(PrimarySteps.ServingTimeout, status =>
+        await job.UntilAsync(PrimaryJobSteps.ServingTimeout, status =>
             _primary.Together.Any(s => s.MoveTarget is not null)
             || _primary.Record?.Move is not null
             || job.LineIn(status) is not { IsListInForce: true, MovesTo: null }
@@ -125,5 +125,5 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
 
     /// <summary>The request to the leader. It expires, so that it does not stay behind if this daemon ends.</summary>
     private ResourceMoveRequest MoveTo(string node) =>
-        new(Slot, node) { End = RequestEnd.After(PrimarySteps.ServingTimeout, TimeProvider.System.GetUtcNow()) };
+        new(Slot, node) { End = RequestEnd.After(PrimaryJobSteps.ServingTimeout, TimeProvider.System.GetUtcNow()) };
 }

@@ -18,7 +18,7 @@ namespace Drcm.Node.Service.Databases;
 internal sealed class UpgradePlan : IJobPlan
 {
     private readonly Job _job;
-    private readonly PrimarySteps _ofPrimary;
+    private readonly PrimaryJobSteps _ofPrimary;
     private readonly DatabaseDefinition _row;
     private readonly DatabaseLine _line;
     private readonly UpgradeGoal _goal;
@@ -31,7 +31,7 @@ internal sealed class UpgradePlan : IJobPlan
     public UpgradePlan(Job job, ClusterStatus status, NodeSnapshot seen, UpgradeRequest request)
     {
         var (id, slot) = (job.Database, job.SlotIn(status));
-        (_job, _ofPrimary, _isCheck) = (job, new PrimarySteps(job, slot), request.Job == DatabaseJobs.CheckUpgrade);
+        (_job, _ofPrimary, _isCheck) = (job, new PrimaryJobSteps(job, slot), request.Job == DatabaseJobs.CheckUpgrade);
         if (!int.TryParse(request.MajorVersion, NumberStyles.None, CultureInfo.InvariantCulture, out var version))
             throw new JobException(
                 RefusalCode.Invalid,

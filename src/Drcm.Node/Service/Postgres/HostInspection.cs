@@ -36,7 +36,7 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
                 Directory = files.Data,
                 Bytes = SizeOf(Path.Combine(files.Data, "base")),
                 HasUserData = hasUserData,
-                DataName = Agreement.NameOf(files) ?? "",
+                DataName = ReplaceConsent.Fingerprint(files) ?? "",
                 IsReplica = control.IsReplica && $"{control.System}" == needs.System,
                 // The empty clusters of cloned hosts have the same identifier, too.
                 WasPrimary = hasUserData && !control.IsReplica && $"{control.System}" == needs.System,

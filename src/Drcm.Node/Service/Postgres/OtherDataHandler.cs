@@ -28,18 +28,18 @@ internal sealed class OtherDataHandler
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
-    private readonly Func<string, Agreement> _agreementOf;
+    private readonly Func<string, ReplaceConsent> _consentOf;
     private readonly Func<string, bool> _refuses;
 
     /// <param name="refuses">Whether this node refuses to copy the database with that nickname.</param>
     public OtherDataHandler(
         NodeId self,
         IPeerRequests peers,
-        Func<string, Agreement> agreementOf,
+        Func<string, ReplaceConsent> consentOf,
         Func<string, bool> refuses
     )
     {
-        (_self, _peers, _agreementOf, _refuses) = (self, peers, agreementOf, refuses);
+        (_self, _peers, _consentOf, _refuses) = (self, peers, consentOf, refuses);
         Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop));
     }
 
@@ -79,7 +79,7 @@ internal sealed class OtherDataHandler
     {
         if (RowOf(state, request.Nickname) is not { } row || request is not { Node: { } node, DataName: { } data })
             return CommandAnswer.Refused(RefusalCode.Invalid, "the request names no database, no node or no data");
-        var yes = new Agreed(data, actor.Replace(':', ' '), IsForReinit: request.NextJob == DatabaseJobs.Reinit);
+        var yes = new Consent(data, actor.Replace(':', ' '), IsForReinit: request.NextJob == DatabaseJobs.Reinit);
         var why = await AskAsync(node, DataQuestion.Of(row) with { Yes = yes }, cancellationToken) switch
         {
             null => $"{node} does not answer",
@@ -158,9 +158,9 @@ internal sealed class OtherDataHandler
                 question.Cluster,
                 cancellationToken
             );
-            var (name, control) = (Agreement.NameOf(files) ?? "", ControlFile.Of(files));
+            var (name, control) = (ReplaceConsent.Fingerprint(files) ?? "", ControlFile.Of(files));
             if (question.Yes is { } yes && yes.Data == name)
-                _agreementOf(question.Database).Store(yes);
+                _consentOf(question.Database).Store(yes);
             return new DataAnswer(
                 name,
                 files.Data,
@@ -179,7 +179,7 @@ internal sealed class OtherDataHandler
 
 /// <param name="Cluster">As the row of cm.cfg has it.</param>
 /// <param name="Yes">Null: nothing changes.</param>
-internal sealed record DataQuestion(string Database, string Cluster, Agreed? Yes = null, string Programs = "")
+internal sealed record DataQuestion(string Database, string Cluster, Consent? Yes = null, string Programs = "")
 {
     public static DataQuestion Of(PostgresDefinition row) => new(row.Id.Nickname, row.Cluster, Programs: row.Programs);
 }

@@ -58,7 +58,7 @@ internal static class PostgresAssembly
 
     private static void AddOtherData(ControlAssembly node, LocalReplicas copies, ReplicaContexts contexts)
     {
-        var other = new OtherDataHandler(node.Identity.Id, node.Peers, contexts.AgreementOf, name =>
+        var other = new OtherDataHandler(node.Identity.Id, node.Peers, contexts.ConsentOf, name =>
             copies.Of(new ResourceId(ResourceKind.Postgres, name)) is { HasOtherDatabase: true }
         );
         node.Routes.Add<PostgresOtherDataRequest>(

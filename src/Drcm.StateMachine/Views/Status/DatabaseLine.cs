@@ -94,8 +94,8 @@ public sealed record DatabaseLine(
             seen.Primary is { } primary
                 && view.Of(primary) is { IsInForce: true } report
                 && report.Entry == database!.ListAt,
-            [.. seen.Successors.Select(n => n.Value)],
-            seen.Missing,
+            [.. seen.FailoverCandidates.Select(n => n.Value)],
+            seen.SmallestLagBytes,
             seen.WhyNoPrimary,
             seen.WhyNoSuccessor,
             [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))]

@@ -9,8 +9,8 @@ using Drcm.StateMachine.Configuration.HostChecks;
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.TestHosts;
 using Xunit;
-using Agreed = Drcm.Node.Replicas.Postgres.Data.Agreed;
-using Agreement = Drcm.Node.Replicas.Postgres.Data.Agreement;
+using Consent = Drcm.Node.Replicas.Postgres.Data.Consent;
+using ReplaceConsent = Drcm.Node.Replicas.Postgres.Data.ReplaceConsent;
 using PlacedFiles = daemon::Drcm.Node.Host.Files.PlacedFiles;
 
 namespace Drcm.Integration.Tests.Node.Spool;
@@ -126,8 +126,8 @@ public sealed class PowerCutTests : IDisposable
     public async Task ConsentToReplaceData_Forgotten_DoesNotReturn()
     {
         await using var disk = await MountAsync(Disk);
-        var consent = new Agreement(Path.Combine(Disk, "shop"), TimeProvider.System);
-        consent.Store(new Agreed("data", "an operator"));
+        var consent = new ReplaceConsent(Path.Combine(Disk, "shop"), TimeProvider.System);
+        consent.Store(new Consent("data", "an operator"));
 
         consent.Forget();
         await disk.CutPowerAsync(Test);

@@ -112,14 +112,6 @@ internal sealed class DatabaseSession : ISqlSession
         }
     }
 
-    /// <returns>The first column of the first row; null: it is NULL, or there is none.</returns>
-    /// <exception cref="DatabaseException">The server refused the statement, or the session is lost.</exception>
-    public async Task<string?> OneAsync(
-        string statement,
-        CancellationToken cancellationToken,
-        params string[] values
-    ) => await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
-
     /// <summary>Closes the session. If an abandoned statement still runs, it closes later, in the background.</summary>
     public async ValueTask DisposeAsync()
     {

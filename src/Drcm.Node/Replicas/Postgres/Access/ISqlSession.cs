@@ -8,8 +8,11 @@ internal interface ISqlSession : IAsyncDisposable
     /// <param name="values">For <c>$1</c> and so on: texts, and no secrets.</param>
     /// <exception cref="DatabaseException">The server refused the statement, or does not answer.</exception>
     Task<List<string?[]>> AskAsync(string statement, CancellationToken cancellationToken, params string[] values);
+}
 
+internal static class SqlSessions
+{
     /// <returns>The first column of the first row; null: it is NULL, or there is none.</returns>
     /// <exception cref="DatabaseException">The server refused the statement, or does not answer.</exception>
-    Task<string?> OneAsync(string statement, CancellationToken cancellationToken, params string[] values);
+    public static async Task<string?> OneAsync(this ISqlSession session, string statement, CancellationToken cancellationToken, params string[] values) => await session.AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
 }

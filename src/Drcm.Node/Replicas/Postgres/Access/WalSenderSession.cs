@@ -87,12 +87,6 @@ internal sealed class WalSenderSession : ISqlSession
         }
     }
 
-    public async Task<string?> OneAsync(
-        string statement,
-        CancellationToken cancellationToken,
-        params string[] values
-    ) => await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
-
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     /// <summary>Splits the output of <c>psql</c> into rows and fields, without its final line break.</summary>

@@ -41,7 +41,7 @@ internal sealed record ReplicaContext(
     }
 
     /// <summary>An operator's stored consent to replace an unrelated database in the data directory.</summary>
-    public Agreement Agreement => new(StateFile.Path, Time);
+    public ReplaceConsent ReplaceConsent => new(StateFile.Path, Time);
 
     /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
     public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);

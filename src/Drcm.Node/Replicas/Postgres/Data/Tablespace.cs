@@ -80,7 +80,7 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
 
     private static string NameOf(Account? owner) => owner?.Name ?? "the account of PostgreSQL";
 
-    private static bool Contains(string folder, string path) =>
+    public static bool Contains(string folder, string path) =>
         $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
     /// <returns>A mount point of the table that would cover the folder; null: there is none.</returns>

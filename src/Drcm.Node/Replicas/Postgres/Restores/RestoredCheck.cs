@@ -22,7 +22,7 @@ internal static class RestoredCheck
         var (system, own) = (ControlFile.Of(files).System, SystemOf(live));
         if (FileFacts.Of(folder) is not { } facts)
             return $"{folder} does not exist on this node";
-        if (IsWithin(folder, live.Data) || IsWithin(live.Data, folder))
+        if (Overlap(folder, live.Data))
             return $"{folder} has the data that are in use";
         if (others.FirstOrDefault(other => Overlap(folder, other)) is { } used)
             return $"{folder} is in use, because cm.cfg has a row for {used}; restore from a copy of that folder";
@@ -71,7 +71,7 @@ internal static class RestoredCheck
     private static bool Overlap(string folder, string other) =>
         KeptData
             .PlacesOf(folder)
-            .Any(own => KeptData.PlacesOf(other).Any(used => IsWithin(own, used) || IsWithin(used, own)));
+            .Any(own => KeptData.PlacesOf(other).Any(used => Overlap(own, used)));
 
     private static string? WhyShared(DatabaseFiles live, RestoredServer restored)
     {
@@ -90,6 +90,5 @@ internal static class RestoredCheck
             []
         );
 
-    private static bool IsWithin(string path, string folder) =>
-        $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
+    private static bool Overlap(string one, string other) => Tablespace.Contains(one, other) || Tablespace.Contains(other, one);
 }

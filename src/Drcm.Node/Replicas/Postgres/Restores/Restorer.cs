@@ -132,7 +132,7 @@ internal sealed class Restorer(ReplicaContext context, OwnFolders? ofRehearsal =
         if (
             !File.Exists(_files.OwnSettings)
             && context.StateFile.Stored.DurableWalEnd == default
-            && Agreement.NameOf(_files) is not null
+            && ReplaceConsent.Fingerprint(_files) is not null
         )
         {
             throw new DatabaseException(

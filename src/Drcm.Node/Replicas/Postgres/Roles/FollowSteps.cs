@@ -122,7 +122,7 @@ internal sealed class FollowSteps(
         new FormerServer(context).Forget();
         await _backup.UseAsync(_copied, context.Unused.IsIn(Files) ? FormerData.Unused : former);
         postgres.RewindMarker.Remove();
-        context.Agreement.Forget();
+        context.ReplaceConsent.Forget();
     }
 
     public Task StartAsync(NodeId primary, CancellationToken cancellationToken) =>

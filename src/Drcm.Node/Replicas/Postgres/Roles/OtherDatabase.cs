@@ -10,9 +10,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Protects an unrelated database that is found in the data directory: refuses orders until an operator has
 /// agreed to its replacement. Its server keeps running, and its systemd unit stays as it is.</summary>
-/// <remarks>An order is what the cluster log demands of this server; its entry is its log index.
-/// <c>Agreement.NameOf</c> returns a fingerprint of the data, or null if there are no user data. A consent applies to
-/// one fingerprint.</remarks>
+/// <remarks>An order is what the cluster log demands of this server; its entry is its log index.</remarks>
 internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
 {
     /// <summary>The data and the order of the last refusal, so that the primary is asked only once for each
@@ -21,7 +19,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
 
     /// <summary>The directory has data of users, and none of drcm's settings. An order to stop managing the database
     /// then leaves that server and its files alone.</summary>
-    public bool MayBeInDataDirectory => LacksDrcmSettings && Agreement.NameOf(context.Files) is not null;
+    public bool MayBeInDataDirectory => LacksDrcmSettings && ReplaceConsent.Fingerprint(context.Files) is not null;
 
     private bool LacksDrcmSettings => !File.Exists(context.Files.OwnSettings);
 
@@ -47,7 +45,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
         var mayBeUnrelated = (LacksDrcmSettings || _lastRefusal is not null) && !AreDataChosenByLog(order);
         if (
             mayBeUnrelated
-            && Agreement.NameOf(context.Files) is { } fingerprint
+            && ReplaceConsent.Fingerprint(context.Files) is { } fingerprint
             && (LacksDrcmSettings || _lastRefusal == (fingerprint, order.Entry))
             && !HasConsent(fingerprint)
         )
@@ -68,10 +66,10 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
     /// <returns>What becomes of another database; null: the data are not another database.</returns>
     /// <exception cref="DatabaseException">Nobody has agreed, or the primary does not answer.</exception>
     public async Task<FormerData?> BeforeReplacingAsync(Follow order, CancellationToken cancellationToken) =>
-        Agreement.NameOf(context.Files) is not { } fingerprint
+        ReplaceConsent.Fingerprint(context.Files) is not { } fingerprint
         || !await IsUnrelatedToPrimaryAsync(context.Addresses(order.Primary), cancellationToken)
             ? null
-        : context.Agreement.For(fingerprint) is { } consent
+        : context.ReplaceConsent.For(fingerprint) is { } consent
             ? FormerData.Kept($"they are another database, and {consent.Who} has agreed to their replacement")
         : throw Refuse(fingerprint, order);
 
@@ -98,13 +96,13 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
 
     private bool HasConsent(string fingerprint)
     {
-        var consent = context.Agreement.For(fingerprint);
+        var consent = context.ReplaceConsent.For(fingerprint);
         if (consent is not { IsForReinit: true })
             return consent is not null;
         // A consent that was given for a reinit counts only once that request has arrived.
         if (!orderWork.IsReinitRequested)
             return false;
-        context.Agreement.Store(consent with { IsForReinit = false });
+        context.ReplaceConsent.Store(consent with { IsForReinit = false });
         return true;
     }
 
@@ -118,7 +116,7 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState orderWork)
             + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {context.Self}; "
             + $"to keep it, take {context.Self} out of the nodes of {name}";
         // A request with consent may have arrived since the check. It is left for the next attempt.
-        if (order is not Follow || context.Agreement.For(fingerprint) is null)
+        if (order is not Follow || context.ReplaceConsent.For(fingerprint) is null)
             orderWork.TakeReinitRequest()?.Invoke(why);
         return new DatabaseException(why);
     }

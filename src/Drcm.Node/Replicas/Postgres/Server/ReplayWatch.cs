@@ -1,4 +1,5 @@
 using Drcm.Node.Replicas.Postgres.Access;
+using Drcm.Node.Replicas.Postgres.Wal;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
@@ -7,8 +8,6 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// counts neither as hung nor as waiting for WAL.</summary>
 internal sealed class ReplayWatch(DatabaseFiles files)
 {
-    private const int SegmentNameChars = 24;
-
     private (string Segment, string? BytesRead)? _position;
 
     /// <summary>The file of WAL that was replayed at the last check; null: none was.</summary>
@@ -37,7 +36,7 @@ internal sealed class ReplayWatch(DatabaseFiles files)
         var segment = new DirectoryInfo($"/proc/{id}/fd")
             .EnumerateFileSystemInfos()
             .Select(open => Path.GetFileName(open.LinkTarget))
-            .FirstOrDefault(name => name is { Length: SegmentNameChars } && name.All(char.IsAsciiHexDigit));
+            .FirstOrDefault(WalSegments.IsSegment);
         if (segment is null)
             return null;
         return (segment, BestEffort.Read(() => File.ReadLines($"/proc/{id}/io").FirstOrDefault(), null));

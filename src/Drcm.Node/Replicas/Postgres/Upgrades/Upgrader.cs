@@ -254,7 +254,7 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                 await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
             // Keep a new cluster that has user data, unless those are only the former version's tables from an undone
             // pg_upgrade.
-            if (note.After != 0 && Agreement.NameOf(_files with { Data = note.Data }) is not null)
+            if (note.After != 0 && ReplaceConsent.Fingerprint(_files with { Data = note.Data }) is not null)
                 context.Safety.SetAside(
                     context.Subject,
                     note.Data,

@@ -10,10 +10,6 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 /// has confirmed its commits, but somebody may ask for them: a client that cancels the wait gets no error.</summary>
 internal sealed class DivergedWal(ReplicaContext context)
 {
-    /// <summary>Characters of the timeline and of the number in the name of a segment.</summary>
-    private const int TimelineChars = 8;
-    private const int NameChars = 24;
-
     /// <summary>Copies the segments of this timeline from the fork to the end into a folder beside the data. Later ones
     /// are recycled, and have old WAL.</summary>
     /// <param name="evidence">A clause: the primary has every acknowledged commit.</param>
@@ -23,7 +19,7 @@ internal sealed class DivergedWal(ReplicaContext context)
         var files = context.Files;
         var segments = new DirectoryInfo(files.Wal)
             .GetFiles()
-            .Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsBetween(f, fork, end))
+            .Where(f => WalSegments.IsSegment(f.Name) && IsBetween(f, fork, end))
             .ToArray();
         if (segments.Length == 0)
             return;
@@ -55,14 +51,10 @@ internal sealed class DivergedWal(ReplicaContext context)
         DurableFile.FlushDirectory(folder);
     }
 
-    /// <summary>Whether a segment has WAL between the fork and the end. The name has the timeline, the upper half of
-    /// the position, and the number of the segment in the lower half.</summary>
+    /// <summary>Whether a segment has WAL between the fork and the end.</summary>
     private static bool IsBetween(FileInfo segment, WalEnd fork, WalEnd end)
     {
-        var timeline = Convert.ToInt32(segment.Name[..TimelineChars], 16);
-        var upper = Convert.ToInt64(segment.Name[TimelineChars..(2 * TimelineChars)], 16);
-        var number = Convert.ToInt64(segment.Name[(2 * TimelineChars)..], 16);
-        var start = (upper << 32) + (number * segment.Length);
+        var (timeline, start) = WalSegments.StartOf(segment.Name, segment.Length);
         return timeline == fork.Timeline && start + segment.Length > fork.Position && start <= end.Position;
     }
 }

@@ -9,7 +9,6 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 internal static class TimelineFile
 {
     private const string Ending = ".history";
-    private const int SegmentNameChars = 24;
 
     /// <summary>The positions at which the ancestors of a timeline were left.</summary>
     /// <returns>Empty: it is the first timeline, or the copy lacks the file.</returns>
@@ -52,10 +51,10 @@ internal static class TimelineFile
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public static WalEnd Corrected(DatabaseFiles files, WalEnd shown) =>
         files
-            .Owner.Read(() => Directory.GetFiles(files.Wal, new string('?', SegmentNameChars)))
+            .Owner.Read(() => Directory.GetFiles(files.Wal))
             .Select(Path.GetFileName)
-            .Where(name => name?.Length == SegmentNameChars && name.All(char.IsAsciiHexDigit))
-            .Select(name => Convert.ToInt32(name![..8], 16))
+            .Where(WalSegments.IsSegment)
+            .Select(name => WalSegments.TimelineOf(name!))
             .Distinct()
             .Where(later =>
                 later > shown.Timeline && ForksOf(files, later) is [.., var fork] && fork.Position < shown.Position

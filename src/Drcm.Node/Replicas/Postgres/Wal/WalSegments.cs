@@ -36,14 +36,20 @@ internal sealed class WalSegments(DatabaseFiles files)
     /// <summary>The timeline and first position of the file with this name.</summary>
     /// <returns>Null: no restore needs it, as with a partial segment.</returns>
     public WalEnd? FileOf(string name) =>
-        IsSegment(name) ? new WalEnd((int)Number(name, 0), (Number(name, 1) << 32) + (Number(name, 2) * Bytes))
+        IsSegment(name) ? StartOf(name, Bytes)
         : name.Length == Digits + History.Length
         && name.EndsWith(History, StringComparison.Ordinal)
         && name[..Digits].All(char.IsAsciiHexDigit)
-            ? new WalEnd((int)Number(name, 0), 0)
+            ? new WalEnd(TimelineOf(name), 0)
         : null;
 
-    private static bool IsSegment(string name) => name.Length == 3 * Digits && name.All(char.IsAsciiHexDigit);
+    public static bool IsSegment(string? name) => name?.Length == 3 * Digits && name.All(char.IsAsciiHexDigit);
+
+    public static int TimelineOf(string name) => (int)Number(name, 0);
+
+    /// <summary>The timeline and first position of a segment with this name and size.</summary>
+    public static WalEnd StartOf(string name, long bytes) =>
+        new(TimelineOf(name), (Number(name, 1) << 32) + (Number(name, 2) * bytes));
 
     private static long Number(string name, int index) => Convert.ToInt64(name.Substring(index * Digits, Digits), 16);
 }

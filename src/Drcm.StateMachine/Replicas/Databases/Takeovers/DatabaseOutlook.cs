@@ -29,7 +29,7 @@ public sealed record DatabaseOutlook(
     public IEnumerable<ReportedReplica> Others => View.Copies.Where(c => c.Node != State?.Last.Node);
 
     /// <summary>The candidates for a failover now that loses no acknowledged commit.</summary>
-    public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
+    public IEnumerable<NodeId> FailoverCandidates => Nodes.Where(n => WhyNotSuccessor(n) is null);
 
     /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
     public IEnumerable<NodeId> Awaited =>
@@ -45,7 +45,7 @@ public sealed record DatabaseOutlook(
     {
         get
         {
-            if (Primary is not { } primary || Successors.Any())
+            if (Primary is not { } primary || FailoverCandidates.Any())
                 return null;
             var others = Nodes.Where(n => n != primary).Select(n => $"{n} {WhyNotSuccessor(n)}").ToArray();
             return others.Length == 0 ? $"{primary} is its only node" : string.Join(", ", others);
@@ -99,7 +99,7 @@ public sealed record DatabaseOutlook(
 
     /// <summary>The smallest replication lag in bytes, as of the last reports; null: there is no replica, or no
     /// primary.</summary>
-    public long? Missing =>
+    public long? SmallestLagBytes =>
         Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
 
     /// <summary>The replication lag of a node in bytes; null: it is unknown.</summary>

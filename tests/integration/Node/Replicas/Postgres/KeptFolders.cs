@@ -11,8 +11,8 @@ internal static class KeptFolders
     /// <summary>Gives the yes for the data that the node has now.</summary>
     public static ReplicaContext Agreed(this ReplicaContext context)
     {
-        if (Agreement.NameOf(context.Files) is { } data)
-            context.Agreement.Store(new Agreed(data, "operator test"));
+        if (ReplaceConsent.Fingerprint(context.Files) is { } data)
+            context.ReplaceConsent.Store(new Consent(data, "operator test"));
         return context;
     }
 

@@ -99,10 +99,10 @@ public sealed class ReplicaContextsTests
 
         var context = await FindAsync(database, directory, key: 1);
 
-        Assert.NotNull(context.Agreement.For(Agreement.NameOf(context.Files)!));
+        Assert.NotNull(context.ReplaceConsent.For(ReplaceConsent.Fingerprint(context.Files)!));
         await database.AskAsync("create database later");
         context = await FindAsync(database, directory, key: 1);
-        Assert.Null(context.Agreement.For(Agreement.NameOf(context.Files)!));
+        Assert.Null(context.ReplaceConsent.For(ReplaceConsent.Fingerprint(context.Files)!));
     }
 
     private static Task<ReplicaContext> FindAsync(

@@ -12,7 +12,7 @@ namespace Drcm.Node.Service.Databases;
 /// <summary>The steps of a job that interrupt the clients of the primary. Their requests end by themselves: a stop
 /// with the daemon of the job, and all after a time.</summary>
 /// <param name="slot">The slot of the database.</param>
-internal sealed class PrimarySteps(Job job, SlotId slot)
+internal sealed class PrimaryJobSteps(Job job, SlotId slot)
 {
     /// <summary>The primary first writes what it has in memory, and serves meanwhile.</summary>
     public static readonly TimeSpan ServingTimeout = TimeSpan.FromMinutes(5);
