@@ -69,6 +69,8 @@ internal static class DirectoryRecords
                 known = Written(known ?? First(owner), owner);
             if (known is null)
                 return null;
+            if (known.Token != Slot.Token && MayHaveRunOn(e) is { } unconfirmed && files.IsFor(unconfirmed))
+                known = Written(known, unconfirmed);
             known = e switch
             {
                 SyncFinished push when isPush => Pushed(known, push),
@@ -103,6 +105,18 @@ internal static class DirectoryRecords
             return known;
         }
 
+        /// <summary>The node that loses the slot with this event, unless it has reported a failure or obeyed an order to
+        /// stop. It serves before its start is in the log, and without a quorum that start never gets there.</summary>
+        private NodeId? MayHaveRunOn(ClusterEvent e) =>
+            !IsHeld(Slot)
+            && before.Slots.GetValueOrDefault(Slot.Id) is { FailuresCounted: 0 } held
+            && IsHeld(held)
+            && !(held.Phase == SlotPhase.Revoked && e is ResourceStopped)
+                ? held.Owner
+                : null;
+
+        private static bool IsHeld(SlotState slot) => slot.IsPlaced || slot.Phase == SlotPhase.Revoked;
+
         /// <summary>After an upgrade, copies count as current until the owner has reported them.</summary>
         private DirectoryState First(NodeId owner) =>
             (before.Level < FeatureLevel.Sixth ? Candidates : []).Aggregate(
@@ -126,7 +140,10 @@ internal static class DirectoryRecords
         /// <summary>A copy after the resource has started on another one.</summary>
         private DirectoryCopy Passed(DirectoryCopy copy, DirectoryCopy started)
         {
-            copy = copy with { HasBooted = false, IsAccepted = false, HasMissedLastPush = false, SharesFault = false };
+            copy = copy with { IsAccepted = false, HasMissedLastPush = false, SharesFault = false };
+            // An owner that is gone has not shown itself.
+            if (IsHeld(Slot))
+                copy = copy with { HasBooted = false };
             var isChosen = started is { Claim: CopyClaim.Held, IsAccepted: true };
             // It was held only for changes of the copy that serves again.
             if (isChosen && copy.Claim == CopyClaim.Held && copy.Token == started.Token && !copy.IsNewerThan(started))

@@ -120,6 +120,26 @@ public sealed class OldCopyStories
         Assert.Equal(N2, Slot(world).Owner);
     }
 
+    /// <summary>A node serves before its start is in the log. In a pair, the other node may have left by then.</summary>
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(6, 0)]
+    [InlineData(3, 30)]
+    public void Start_AllWereOffBeforeTheLastStartWasLogged_GoesToThatNode(int seed, int laterSeconds)
+    {
+        var world = After(seed, "+3000 wait n1 - 1");
+        world.Hosts[N1].Shutdown(TimeSpan.FromSeconds(10));
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
+        var token = Slot(world).Token;
+        Assert.Equal(SlotPhase.Assigned, Slot(world).Phase);
+
+        foreach (var host in world.Hosts.Values)
+            host.PowerOff(TimeSpan.FromSeconds(host.Id == N2 ? 10 + laterSeconds : 10));
+
+        Assert.True(world.RunUntil(() => Slot(world).Token > token, TimeSpan.FromSeconds(60)), world.Story);
+        Assert.True(Slot(world).IsPlacedOn(N2), world.Story);
+    }
+
     [Fact]
     public void Start_LastOwnerStaysAway_BeginsOnTheOldCopyAfterTheWait()
     {

@@ -10,6 +10,7 @@ internal sealed class StartChecks(World world, WorldDirectory directory)
 {
     private LogIndex _token;
     private Generation _generation;
+    private int _throughAtStart;
 
     /// <summary>The last owner, and the identity of its spool. drcm does not count on a node with another one.
     /// </summary>
@@ -30,8 +31,11 @@ internal sealed class StartChecks(World world, WorldDirectory directory)
         // In a new generation, the other node is up only in the log.
         if (isOld)
             CheckOld(state, slot, _last!.Value.Node, mayBeFit: _last.Value.HasRun && generation == _generation);
-        if (isOld || slot.Phase == SlotPhase.Started)
-            _last = (owner, state.Nodes[owner].Identity, slot.Phase == SlotPhase.Started);
+        if (slot.Token != _token)
+            _throughAtStart = directory.Of(owner).Through;
+        var hasRun = slot.Phase == SlotPhase.Started || directory.Of(owner).Through > _throughAtStart;
+        if (isOld || hasRun)
+            _last = (owner, state.Nodes[owner].Identity, hasRun);
         (_token, _generation) = (slot.Token, generation);
     }
 

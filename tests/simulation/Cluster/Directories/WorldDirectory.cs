@@ -153,7 +153,7 @@ internal sealed class WorldDirectory
         if (isLate && folder.Files[name] != 0)
             _late[Writes] = (folder, folder.Boot);
         if (
-            _world.Truth.Slots[DirectoryCluster.Slot] is { Phase: SlotPhase.Started } slot
+            _world.Truth.Slots[DirectoryCluster.Slot] is { Phase: SlotPhase.Assigned or SlotPhase.Started } slot
             && slot.Owner == folder.Host.Id
         )
             folder.Through = Writes;

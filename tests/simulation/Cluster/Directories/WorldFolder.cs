@@ -42,8 +42,8 @@ internal sealed class WorldFolder(World world, WorldDirectory directory, WorldHo
 
     public ImmutableHashSet<int> Aside { get; set; } = [];
 
-    /// <summary>The newest write that was made here while the log had the address started, or that has arrived with
-    /// a complete push.</summary>
+    /// <summary>The newest write that was made here before the log revoked the address, or that has arrived with a
+    /// complete push.</summary>
     public int Through { get; set; }
 
     /// <summary>Pushes to it make no progress.</summary>
