@@ -95,6 +95,7 @@ internal sealed class Board
         slot.IsPlaced
         && slot.Owner == slot.Id.Home
         && slot.MoveTarget is null
+        && slot.Move?.FailedOn is null
         && !topology.UsesOthers
         && !Replicas.IsMoving(topology.Unit)
         && slot.HeldIdentity == topology.Identity
