@@ -26,11 +26,12 @@ internal static class UnfitFindings
                 && (status.ClusterStop is not null || (fault is not null && FollowsNewPrimary(status, line)));
             if (!line.Slots.IsEmpty)
             {
+                var inMaintenance = status.Cluster.InMaintenance ? "The cluster is in maintenance" : null;
                 yield return new(
                     HealthLevel.Critical,
                     "checks-bad",
                     [line.Node, .. line.Slots],
-                    $"{problem}. No other node is better, so {FindingWords.Names(line.Slots)} "
+                    $"{problem}. {inMaintenance ?? "No other node is better"}, so {FindingWords.Names(line.Slots)} "
                         + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there"
                 )
                 {
@@ -40,7 +41,7 @@ internal static class UnfitFindings
                         slot,
                         line.Since,
                         $"{FindingWords.ResourceOf(slot)} runs, but its checks are bad",
-                        Incident.Sentences(problem, "No other node that can run it is better")
+                        Incident.Sentences(problem, inMaintenance ?? "No other node that can run it is better")
                     )),
                 };
             }
