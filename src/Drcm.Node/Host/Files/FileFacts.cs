@@ -60,6 +60,19 @@ internal sealed partial record FileFacts(uint User, ulong Device, ulong Inode, l
         return Resolve(path, real) == 0 ? path : Marshal.PtrToStringUTF8((nint)real)!;
     }
 
+    /// <summary>Like <see cref="RealPath"/>, but also for a missing file, and through links to one.</summary>
+    /// <param name="links">How many more links are followed, so that a loop ends.</param>
+    public static string PlaceOf(string path, int links = 40)
+    {
+        if (Path.GetDirectoryName(path) is not { Length: > 0 } parent)
+            return path;
+        var folder = PlaceOf(parent, links);
+        var place = Path.Combine(folder, Path.GetFileName(path));
+        return links > 0 && new FileInfo(place).LinkTarget is { } target
+            ? PlaceOf(Path.GetFullPath(target, Path.GetFullPath(folder)), links - 1)
+            : place;
+    }
+
     public bool IsSameAs(FileFacts? other) => Device == other?.Device && Inode == other.Inode;
 
     [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]

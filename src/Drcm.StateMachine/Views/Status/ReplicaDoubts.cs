@@ -15,7 +15,7 @@ internal static class ReplicaDoubts
             View = seen.View with { Up = seen.View.Up.Except(unable.Select(node => new NodeId(node.Name))) },
         };
         var why = primary?.Doubt ?? VoterMargin.DoubtWithout(status, line.Primary);
-        ImmutableArray<string> successors = why is null ? [.. heard.Successors.Select(node => node.Value)] : [];
+        ImmutableArray<string> successors = why is null ? [.. heard.FailoverCandidates.Select(node => node.Value)] : [];
         why ??= unable.FirstOrDefault()?.Doubt;
         if (why is null)
             return line;
@@ -27,7 +27,7 @@ internal static class ReplicaDoubts
             Successors = successors,
             IsUncertain = isUncertain,
             WhyNoSuccessor = isUncertain ? why : line.WhyNoSuccessor,
-            Missing = heard.Missing,
+            Missing = heard.SmallestLagBytes,
             Copies = [.. line.Copies.Select(Aged)],
         };
 

@@ -10,8 +10,8 @@ using Drcm.StateMachine.Configuration.Model;
 using Drcm.TestHosts;
 using Xunit;
 using Consent = Drcm.Node.Replicas.Postgres.Data.Consent;
-using ReplaceConsent = Drcm.Node.Replicas.Postgres.Data.ReplaceConsent;
 using PlacedFiles = daemon::Drcm.Node.Host.Files.PlacedFiles;
+using ReplaceConsent = Drcm.Node.Replicas.Postgres.Data.ReplaceConsent;
 
 namespace Drcm.Integration.Tests.Node.Spool;
 

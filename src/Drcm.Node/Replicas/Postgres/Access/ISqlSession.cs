@@ -14,5 +14,10 @@ internal static class SqlSessions
 {
     /// <returns>The first column of the first row; null: it is NULL, or there is none.</returns>
     /// <exception cref="DatabaseException">The server refused the statement, or does not answer.</exception>
-    public static async Task<string?> OneAsync(this ISqlSession session, string statement, CancellationToken cancellationToken, params string[] values) => await session.AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
+    public static async Task<string?> OneAsync(
+        this ISqlSession session,
+        string statement,
+        CancellationToken cancellationToken,
+        params string[] values
+    ) => await session.AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
 }

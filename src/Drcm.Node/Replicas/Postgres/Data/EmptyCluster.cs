@@ -47,7 +47,7 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         var data = missing.Data.Length > 0 ? missing.Data : DebianData + cluster;
         ContainerNeeds.Require(data);
         // That disk may have the database.
-        return Tablespace.UnmountedAbove(FileFacts.RealPath(data), Tablespace.MountsAtBoot) is { } point
+        return Tablespace.UnmountedAbove(data, Tablespace.MountsAtBoot) is { } point
             ? throw new DatabaseException($"{point} of {Tablespace.MountsAtBoot} is not mounted; mount it")
             : missing;
     }

@@ -60,7 +60,7 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
             return $"{what}; give its link in pg_tblspc an absolute path";
         if (files is not null && Contains(files.Data, real))
             return $"{what}, inside the data directory; move its tables to another one, and drop it";
-        if (UnmountedAbove(real, table) is { } point)
+        if (UnmountedAbove(Place, table) is { } point)
             return $"{what}, and {point} of {table} is not mounted; mount it";
         if (!Directory.Exists(Place))
             return $"{what}, which is missing here; mount its disk, or make that folder for {NameOf(files?.Owner)}";
@@ -83,15 +83,16 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
     public static bool Contains(string folder, string path) =>
         $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
-    /// <returns>A mount point of the table that would cover the folder; null: there is none.</returns>
-    public static string? UnmountedAbove(string folder, string table)
+    /// <returns>A mount point of the table that would cover the path; null: there is none.</returns>
+    public static string? UnmountedAbove(string path, string table)
     {
+        var folder = FileFacts.PlaceOf(path);
         var mounted = MountEntry.All().Where(m => Contains(m.Point, folder)).Max(m => (int?)m.Point.Length) ?? 1;
         return BestEffort
             .Read(() => File.ReadAllLines(table), [])
             .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
             .Where(fields => fields is [[not '#', ..], ['/', ..], ..])
-            .Select(fields => FileFacts.RealPath(fields[1].Replace("\\040", " ", StringComparison.Ordinal)))
+            .Select(fields => FileFacts.PlaceOf(fields[1].Replace("\\040", " ", StringComparison.Ordinal)))
             .FirstOrDefault(point => point.TrimEnd('/').Length > mounted && Contains(point, folder));
     }
 }

@@ -22,7 +22,7 @@ internal static class RestoredCheck
         var (system, own) = (ControlFile.Of(files).System, SystemOf(live));
         if (FileFacts.Of(folder) is not { } facts)
             return $"{folder} does not exist on this node";
-        if (Overlap(folder, live.Data))
+        if (AreNested(folder, live.Data))
             return $"{folder} has the data that are in use";
         if (others.FirstOrDefault(other => Overlap(folder, other)) is { } used)
             return $"{folder} is in use, because cm.cfg has a row for {used}; restore from a copy of that folder";
@@ -69,9 +69,7 @@ internal static class RestoredCheck
     /// <summary>Whether two data directories share files. The WAL and the tablespaces count, too: a copy of a data
     /// directory still links to them.</summary>
     private static bool Overlap(string folder, string other) =>
-        KeptData
-            .PlacesOf(folder)
-            .Any(own => KeptData.PlacesOf(other).Any(used => Overlap(own, used)));
+        KeptData.PlacesOf(folder).Any(own => KeptData.PlacesOf(other).Any(used => AreNested(own, used)));
 
     private static string? WhyShared(DatabaseFiles live, RestoredServer restored)
     {
@@ -90,5 +88,6 @@ internal static class RestoredCheck
             []
         );
 
-    private static bool Overlap(string one, string other) => Tablespace.Contains(one, other) || Tablespace.Contains(other, one);
+    private static bool AreNested(string one, string other) =>
+        Tablespace.Contains(one, other) || Tablespace.Contains(other, one);
 }

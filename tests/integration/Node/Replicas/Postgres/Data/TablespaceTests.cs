@@ -1,3 +1,4 @@
+using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
@@ -118,6 +119,23 @@ public sealed class TablespaceTests
 
         Assert.Empty(Directory.GetDirectories(place, "drcm*"));
         Assert.Equal("1", await primary.AskAsync(Rows));
+    }
+
+    [Theory]
+    [InlineData("link/pg/data", "disk", true)]
+    [InlineData("into/data", "disk", true)]
+    [InlineData("disk/pg/data/", "link", true)]
+    [InlineData("loop/data", "disk", false)]
+    public void UnmountedAbove_MissingFolderBehindALink_FindsTheDisk(string data, string point, bool isFound)
+    {
+        using var directory = new TemporaryDirectory();
+        directory.Make("disk");
+        File.CreateSymbolicLink(directory["link"], directory["disk"]);
+        File.CreateSymbolicLink(directory["into"], "disk/pg");
+        File.CreateSymbolicLink(directory["loop"], "loop/more");
+        var table = directory.Write("fstab", $"/dev/sdb1 {directory[point]} ext4 nofail 0 2\n");
+
+        Assert.Equal(isFound ? directory["disk"] : null, Tablespace.UnmountedAbove(directory[data], table));
     }
 
     [Fact]

@@ -63,7 +63,9 @@ public sealed class OtherDatabaseTests
 
         await using (var driver = new PostgresDriver(context))
             Assert.Contains("has another database", await ReinitAsync(driver), StringComparison.Ordinal);
-        context.ReplaceConsent.Store(new Consent(ReplaceConsent.Fingerprint(own.Files)!, "operator test", IsForReinit: true));
+        context.ReplaceConsent.Store(
+            new Consent(ReplaceConsent.Fingerprint(own.Files)!, "operator test", IsForReinit: true)
+        );
         await using (var restarted = new PostgresDriver(context))
         {
             restarted.Take(Order);
