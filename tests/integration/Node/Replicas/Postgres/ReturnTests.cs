@@ -234,6 +234,7 @@ public sealed class ReturnTests
     }
 
     [Fact]
+    [Full]
     public async Task FallSilent_SomebodyHasRestoredABackup_HasANewName()
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();

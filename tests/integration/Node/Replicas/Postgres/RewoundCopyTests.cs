@@ -41,6 +41,7 @@ public sealed class RewoundCopyTests
     }
 
     [Fact]
+    [Full]
     public async Task Start_EndedByAPowerCut_BeginsAgainWithTheSameData()
     {
         await using var trio = await DatabaseTrio.StartAsync();
@@ -54,6 +55,7 @@ public sealed class RewoundCopyTests
     }
 
     [Fact]
+    [Full]
     public async Task Start_AnotherPromotionComesFirst_CopiesAllData()
     {
         await using var trio = await DatabaseTrio.StartAsync();

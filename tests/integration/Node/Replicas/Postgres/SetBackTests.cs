@@ -21,6 +21,7 @@ public sealed class SetBackTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Full]
     public async Task Takeover_PrimaryWasSetBackToAfterItsCheckpoint_IsAnotherCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();

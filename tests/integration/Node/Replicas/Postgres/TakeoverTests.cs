@@ -30,6 +30,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
+    [Full]
     public async Task Takeover_NewPrimaryIsLostAfterItsFirstCommit_ItsReplicaIsPromoted()
     {
         await using var trio = await DatabaseTrio.StartAsync();

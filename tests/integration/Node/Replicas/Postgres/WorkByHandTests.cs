@@ -25,6 +25,7 @@ public sealed class WorkByHandTests
 
     /// <summary>Its timeline gets the same number as that of the next primary.</summary>
     [Fact]
+    [Full]
     public async Task Takeover_StandbyWasPromotedByHand_GivesNoAnswerAndIsReplaced()
     {
         await using var trio = await DatabaseTrio.StartAsync();
@@ -49,6 +50,7 @@ public sealed class WorkByHandTests
 
     /// <summary>Without a quorum no takeover begins, so the log still names it as the primary.</summary>
     [Fact]
+    [Full]
     public async Task Serve_LastPrimaryHasStoppedAndIsPromotedByHand_BecomesAStrayReplica()
     {
         await using var trio = await DatabaseTrio.StartAsync();
@@ -66,6 +68,7 @@ public sealed class WorkByHandTests
 
     /// <summary>No takeover begins, so its order is still to follow the dead primary.</summary>
     [Fact]
+    [Full]
     public async Task Follow_StandbyWasPromotedByHandAndThePrimaryIsDead_ReportsACompleteCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();
@@ -190,6 +193,7 @@ public sealed class WorkByHandTests
     /// <summary>The log has promoted this copy, so it is not stray. A rewind would leave its newest rows only as
     /// WAL.</summary>
     [Fact]
+    [Full]
     public async Task Follow_LastPrimaryRanByHandAndTheDaemonRestarts_IsReplacedAndKept()
     {
         await using var trio = await DatabaseTrio.StartAsync("wal_log_hints = on\nwal_keep_size = 1GB\n");
@@ -213,6 +217,7 @@ public sealed class WorkByHandTests
 
     /// <summary>With its former name, the log would take it for the copy that has every row.</summary>
     [Fact]
+    [Full]
     public async Task Takeover_BackupWasRestoredOnThePrimary_IsAnotherCopy()
     {
         await using var trio = await DatabaseTrio.StartAsync();
