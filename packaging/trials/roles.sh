@@ -42,8 +42,8 @@ ready_redis() { prints 'connected_slaves:2' "$hosts" client timeout 2 redis-cli 
 set_up_patroni() {
     local k
     for k in 1 2 3; do
-        on $k sh -c 'systemctl disable --quiet --now postgresql etcd; rm -rf /var/lib/etcd/default
-            pg_dropcluster --stop 15 main || true'
+        on $k sh -ec 'systemctl stop postgresql@15-main; systemctl disable --quiet --now postgresql etcd
+            rm -rf /var/lib/etcd/default; pg_dropcluster 15 main'
         printf '%s\n' "ETCD_NAME=n$k" "ETCD_LISTEN_PEER_URLS=http://$net.1$k:2380" ETCD_ENABLE_V2=true \
             "ETCD_LISTEN_CLIENT_URLS=http://$net.1$k:2379" "ETCD_ADVERTISE_CLIENT_URLS=http://$net.1$k:2379" \
             "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://$net.1$k:2380" \
