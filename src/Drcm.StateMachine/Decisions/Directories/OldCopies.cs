@@ -101,9 +101,12 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 Explanation = $"it goes home after {first}, which stays if its last push fails",
             };
         }
-        var lists = beside
-            .Where(pair => pair.Row.Pair is not null && pair.Known.On(home).IsBehind)
-            .Select(l => l.Row.Name);
+        // Before the start, there is no last push, so the slot would only come back to the newer copy.
+        var lists =
+            from pair in beside
+            let lacksLastPush = pair.Row.Slot.Phase == SlotPhase.Assigned && !pair.Known.IsCompleteOn(home)
+            where pair.Row.Pair is not null && (pair.Known.On(home).IsBehind || lacksLastPush)
+            select pair.Row.Name;
         if (
             running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).Concat(lists).FirstOrDefault()
             is not { } name

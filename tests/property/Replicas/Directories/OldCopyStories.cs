@@ -138,6 +138,12 @@ public sealed class OldCopyStories
 
         Assert.True(world.RunUntil(() => Slot(world).Token > token, TimeSpan.FromSeconds(60)), world.Story);
         Assert.True(Slot(world).IsPlacedOn(N2), world.Story);
+        token = Slot(world).Token;
+        Assert.True(world.RunUntil(() => Slot(world).Token > token, TimeSpan.FromSeconds(60)), world.Story);
+        Assert.True(
+            Slot(world).IsPlacedOn(N1) && world.Truth.Directories.Values.Single().IsCompleteOn(N1),
+            world.Story
+        );
     }
 
     [Fact]
