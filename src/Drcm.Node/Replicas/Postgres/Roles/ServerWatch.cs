@@ -37,6 +37,9 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 
     /// <summary>The error of the last query; null: it has succeeded.</summary>
     private DatabaseException? _refusal;
+
+    /// <summary>The server has been ending since its last answer. It then removes its socket itself.</summary>
+    private bool _isEnding;
     private Task _connectProbe = Task.CompletedTask;
     private (ServerFacts Facts, long At)? _lastAnswer;
     private Postmaster? _server;
@@ -86,7 +89,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             // Observations of the previous postmaster do not apply to this one.
             (_server, _lastAnswer, _unansweredFor) = (server, null, TimeSpan.Zero);
             (_connectProbe, _stalledReplicas, Stalled) = (Task.CompletedTask, new(), []);
-            (_lateAt, Late, _stalledWal) = (null, [], new(context.Time));
+            (_lateAt, Late, _stalledWal, _isEnding) = (null, [], new(context.Time), false);
         }
         _remainingWal.See(server is { IsPrimary: false } && _lastAnswer?.Facts.IsStreaming != true);
         if (server is null)
@@ -106,6 +109,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         var isConnectOverdue = !_connectProbe.IsCompleted && context.Time.GetElapsedTime(_probedAt) > PollTimeout;
         // A server that has crashed says "ready" until its last process has ended, which one on a bad disk never does.
         var isDying = server.IsReady && _refusal is { IsOfEndingServer: true };
+        _isEnding = isDying || (_isEnding && _refusal is { IsOfLiveServer: false });
         CountSilence(isSilent: !_query.IsCompleted || isDying || _stalledWal.IsStuck || isConnectOverdue);
         if (_unansweredFor > LateAfter)
             _lateAt = context.Time.GetTimestamp();
@@ -116,7 +120,9 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         }
         // A busy server may refuse a session, or answer late, and still serves clients. So may one without a socket.
         var isStale =
-            !_query.IsCompleted || !(_refusal is { IsOfLiveServer: true } || server.LacksSocket(context.Files));
+            !_query.IsCompleted
+            || _isEnding
+            || !(_refusal is { IsOfLiveServer: true } || server.LacksSocket(context.Files));
         if (_lastAnswer is { } last && context.Time.GetElapsedTime(last.At) < context.LostAfter)
             return new ServerAnswer(last.Facts, []) { IsStale = isStale };
         var facts = new ServerFacts(server.IsPrimary, _lastAnswer?.Facts.End ?? default, default, false, 0, null);

@@ -51,6 +51,39 @@ public sealed class SickPrimaryTests
         await trio.UntilAsync(Primary, r => r is { Role: ReplicaRole.Primary, IsStale: true });
     }
 
+    /// <summary>That is its last act. One answer that looks fresh would empty the list of replicas.</summary>
+    [Fact]
+    public async Task Report_EndingServerRemovesItsSocket_StaysStale()
+    {
+        await using var primary = await TestDatabase.MakeAsync();
+        await primary.StartPlainAsync();
+        var (server, state) = (primary.Server.Running!, new ReplicaStateFile(primary.Beside("copy"), Primary));
+        await using var holder = new LocalSession(primary.Files);
+        _ = await holder.GetAsync(Test);
+        // A smart shutdown refuses new sessions, and waits for this one. After a crash, the file would still say ready.
+        var pidFile = Path.Combine(primary.Files.Data, "postmaster.pid");
+        var ready = await File.ReadAllTextAsync(pidFile, Test);
+        _ = Posix.Kill(server.Id, Posix.SigTerm);
+        await Wait.UntilAsync(() => primary.Server.Running is { IsReady: false }, Test);
+        await File.WriteAllTextAsync(pidFile, ready, Test);
+        await using var watch = new ServerWatch(
+            new("shop", primary.Files, state, _ => primary.Address, TimeSpan.Zero, _ => { })
+        );
+        Assert.True(await IsStaleAsync());
+
+        File.Delete(server.SocketFile);
+
+        Assert.True(await IsStaleAsync());
+
+        async Task<bool> IsStaleAsync()
+        {
+            ServerAnswer? answer;
+            do answer = await watch.AskServerAsync(server, new OrderProgress(default), Test);
+            while (watch.IsQueryPending);
+            return answer!.IsStale;
+        }
+    }
+
     [Fact]
     public async Task Report_HangsWithoutItsSocket_IsHung()
     {
