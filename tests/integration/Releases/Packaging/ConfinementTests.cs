@@ -21,6 +21,10 @@ public sealed class ConfinementTests
 
     public static TheoryData<string> Units => UnitTests.Units;
 
+    /// <summary>The unit for IPVS runs keepalived, whose confinement is the distribution's.</summary>
+    public static TheoryData<string> OwnPrograms =>
+        [.. Units.Select(row => row.Data).Where(unit => unit != "drcm-lvs.service")];
+
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -58,7 +62,7 @@ public sealed class ConfinementTests
 
     /// <summary>Without the minus, the unit would not start on a host that has not loaded the profile.</summary>
     [Theory]
-    [MemberData(nameof(Units))]
+    [MemberData(nameof(OwnPrograms))]
     public void Profile_OfAUnit_ExistsAndIsOptional(string unit)
     {
         var setting = Assert.Single(File.ReadLines(PathOf($"packaging/systemd/{unit}")), line =>
