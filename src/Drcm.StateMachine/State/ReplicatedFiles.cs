@@ -88,6 +88,12 @@ public sealed record ReplicatedFiles(
     /// <summary>Whether the node is meant to have a copy, if it may run the slot.</summary>
     public bool IsFor(NodeId node) => Pair is not { } pair || node == pair.Primary || node == pair.Backup;
 
+    internal bool HasFailedOn(NodeId node, ClusterState state) =>
+        Members.Any(member =>
+            state.Slots.GetValueOrDefault(member) is { } slot
+            && (slot.Failures.ContainsKey(node) || (slot.Owner == node && slot.FailuresCounted > 0))
+        );
+
     internal static ImmutableArray<SlotId> MembersOf(ClusterState state, List<SlotState> slots) =>
         [
             .. slots

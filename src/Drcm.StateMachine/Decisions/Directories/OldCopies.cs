@@ -101,12 +101,9 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 Explanation = $"it goes home after {first}, which stays if its last push fails",
             };
         }
-        // Before the start, there is no last push, so the slot would only come back to the newer copy.
-        var lists =
-            from pair in beside
-            let lacksLastPush = pair.Row.Slot.Phase == SlotPhase.Assigned && !pair.Known.IsCompleteOn(home)
-            where pair.Row.Pair is not null && (pair.Known.On(home).IsBehind || lacksLastPush)
-            select pair.Row.Name;
+        var lists = beside
+            .Where(pair => pair.Row.Pair is not null && pair.Known.On(home).IsBehind)
+            .Select(l => l.Row.Name);
         if (
             running.Slots.SelectMany(slot => Missing(state.Slots[slot.Id])).Concat(lists).FirstOrDefault()
             is not { } name
@@ -119,6 +116,15 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
                 $"{home} can take it home again when it has a complete copy of {name}: " + $"{look} on {owner}",
         };
     }
+
+    /// <summary>The owner may have files that the log does not know of, and pushes them only after its start.</summary>
+    public override bool MovesOnlyAfterStart(Running running) =>
+        All.Any(pair =>
+            pair.Row.Slot is { Phase: SlotPhase.Assigned } slot
+            && slot.Owner == running.Owner
+            && pair.Row.Members.Contains(running.Slots[0].Id)
+            && !pair.Row.HasFailedOn(running.Owner, state)
+        );
 
     /// <summary>A failed last push cancels the standby, and a service that has gone home would not come back.</summary>
     public override SlotId? LeavesFirst(Running running) =>

@@ -49,6 +49,9 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
     public override IEnumerable<string> WhyNeeded(ImmutableArray<NodeId> nodes) =>
         kinds.SelectMany(kind => kind.WhyNeeded(nodes));
 
+    public override bool MovesOnlyAfterStart(Running running) =>
+        Array.Exists(kinds, kind => kind.MovesOnlyAfterStart(running));
+
     public override bool SwitchesOverBeforeMove(Plan plan, Unit unit, Cause cause, string names) =>
         Array.Exists(kinds, kind => kind.SwitchesOverBeforeMove(plan, unit, cause, names));
 

@@ -59,6 +59,9 @@ internal class ReplicaRules
     /// <summary>The slot that has to leave a node on standby before these do; null: there is none.</summary>
     public virtual SlotId? LeavesFirst(Running running) => null;
 
+    /// <summary>Whether a planned move has to wait until the owner has started what it has got.</summary>
+    public virtual bool MovesOnlyAfterStart(Running running) => false;
+
     /// <summary>The command by which the slot runs again after a loss, as a clause; null: none is needed.</summary>
     public virtual string? AdviceOnLoss(SlotTopology topology) => null;
 

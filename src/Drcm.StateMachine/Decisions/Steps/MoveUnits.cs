@@ -1,6 +1,7 @@
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Decisions.Members;
 using Drcm.StateMachine.Decisions.Placing;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
@@ -32,6 +33,14 @@ internal static class MoveUnits
     private static void Consider(Plan plan, Placement placement, Running running)
     {
         var placed = placement.OfRunning(running);
+        var isPlanned =
+            placed.Cause?.Code
+            is CauseCode.Operator
+                or CauseCode.Standby
+                or CauseCode.Failback
+                or CauseCode.DelayedFailback;
+        if (isPlanned && placement.Board.Replicas.MovesOnlyAfterStart(running))
+            placed = new Placed(running.Owner, " until the start there has ended, so that a last push can follow");
         if (placed.Cause is { } cause)
             plan.Revoke([.. running.Slots.Select(s => plan.State.Slots[s.Id])], cause, running.Names);
         else if (placed.Why is not null)

@@ -105,14 +105,14 @@ internal static class DirectoryRecords
             return known;
         }
 
-        /// <summary>The node that loses the slot with this event, unless it has reported a failure or obeyed an order to
-        /// stop. It serves before its start is in the log, and without a quorum that start never gets there.</summary>
+        /// <summary>The node that loses the slot with this event, unless it stops after a failed start. It serves
+        /// before its start is in the log, and without a quorum that start never gets there.</summary>
         private NodeId? MayHaveRunOn(ClusterEvent e) =>
             !IsHeld(Slot)
-            && before.Slots.GetValueOrDefault(Slot.Id) is { FailuresCounted: 0 } held
+            && before.Slots.GetValueOrDefault(Slot.Id) is { Owner: { } owner } held
             && IsHeld(held)
-            && !(held.Phase == SlotPhase.Revoked && e is ResourceStopped)
-                ? held.Owner
+            && !(e is ResourceStopped && files.HasFailedOn(owner, before))
+                ? owner
                 : null;
 
         private static bool IsHeld(SlotState slot) => slot.IsPlaced || slot.Phase == SlotPhase.Revoked;

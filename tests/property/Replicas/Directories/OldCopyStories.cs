@@ -146,6 +146,25 @@ public sealed class OldCopyStories
         );
     }
 
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(6, true)]
+    [InlineData(6, false)]
+    public void PlannedMove_StartIsNotLoggedYet_WaitsForIt(int seed, bool isStandby)
+    {
+        var world = After(seed, "+3000 wait n1 - 1");
+        world.Log.Ask(new RequestMove(DirectoryCluster.Slot, N2));
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N2), TimeSpan.FromSeconds(5)), world.Story);
+        var token = Slot(world).Token;
+
+        world.Log.Ask(isStandby ? new SetStandby(N2) : new RequestMove(DirectoryCluster.Slot, N1));
+
+        Assert.True(world.RunUntil(() => Slot(world).Phase != SlotPhase.Assigned, TimeSpan.FromSeconds(5)));
+        Assert.Equal(token, world.Truth.Directories.Values.Single().Token);
+        Assert.True(world.RunUntil(() => Slot(world).IsPlacedOn(N1), TimeSpan.FromSeconds(5)), world.Story);
+        Assert.True(world.Truth.Directories.Values.Single().IsCompleteOn(N1), world.Story);
+    }
+
     [Fact]
     public void Start_LastOwnerStaysAway_BeginsOnTheOldCopyAfterTheWait()
     {
