@@ -29,13 +29,16 @@ step_cancel() {
     measured '`cancel` of a `reinit` and of a `restore`'
 }
 
-# brake K: starts drcm, and leaves the replay 4 % of a core.
+# brake K: starts drcm, and leaves the replay 4 % of a core. A promotion is not braked: it waits for the disk many
+# times, and a process that is stopped at each wait cannot be told from one that hangs.
 brake() {
     put /root/brake.sh "$1" <<'SCRIPT'
 trap 'kill -CONT $startup; exit 0' TERM
 while sleep 0.1; do
     startup=$(grep -las 'postgres:.* startu[p]' /proc/[0-9]*/cmdline | cut -d / -f 3)
-    while kill -STOP $startup; do sleep 0.48; kill -CONT $startup; sleep 0.02; done 2>/dev/null
+    while ! grep -q 'received promote request' /var/log/postgresql/*-main.log && kill -STOP $startup; do
+        sleep 0.48; kill -CONT $startup; sleep 0.02
+    done 2>/dev/null
 done
 SCRIPT
     on "$1" sh -c ": >/var/log/postgresql/postgresql-$version-main.log
