@@ -50,6 +50,20 @@ stop_archiving() {
     until_healthy
 }
 
+# Debian 13's pgBackRest knows PostgreSQL 18, and Debian 12's does not.
+can_archive_newer() { dpkg --compare-versions "$(on 1 pgbackrest version | cut -d ' ' -f 2)" ge 2.55; }
+
+# What the manual asks for after an upgrade from $version to $newer. The new backup must be good for a restore.
+upgrade_stanza() {
+    local k
+    for k in 1 2 3; do edit $k /etc/pgbackrest.conf "s|/$version/|/$newer/|"; done
+    edit "$repository" /etc/repository.conf "s|/$version/|/$newer/|"
+    typed 1 'cd /; sudo -u postgres pgbackrest --stanza=shop stanza-upgrade'
+    take_backup 1
+    until_healthy
+    typed 2 'drcm postgres restore shop --rehearse' 'has passed'
+}
+
 # archive_with COMMAND: applies that archive_command, with all other rows that were added.
 archive_with() {
     remove_rows archive_command

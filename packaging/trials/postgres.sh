@@ -3,8 +3,9 @@
 # writes rows and records the acknowledged ones. After each step, all of them must be there, except for those that a
 # restore or a recovery has given up. The trial ends after the first step that fails.
 # The hosts (see manual.sh) have postgresql, pgbackrest, pgbouncer, sudo, cron and openssh-server.
-# This machine has psql, python3 and openssl. The steps upgrade and slots need PostgreSQL 18:
+# This machine has psql, python3 and openssl. The step upgrade needs PostgreSQL 18, and so does slots on Debian 12:
 #   micromamba create -p DIR -c conda-forge postgresql=18; export DRCM_NEWER_POSTGRES=DIR
+# Its minor release must not be older than that of the hosts: 18.6 cannot load the tables of 17.12.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and steps are called by name.
 set -euo pipefail
 # In the order in which they run. Each begins with a healthy cluster and the primary on n1.
@@ -255,11 +256,11 @@ step_upgrade() {
         until_all_answer 'select count(*) from pg_tablespace' 2
     fi
     on_each install_newer
-    if is_archiving; then
+    if is_archiving && ! can_archive_newer; then
         typed 3 "$upgrade --yes" 'pgBackRest .* cannot archive' 1234
         stop_archiving
     fi
-    sql "$(primary)" 'create view outdated as select checkpoints_timed from pg_stat_bgwriter'
+    sql "$(primary)" 'create view outdated as select wal_write from pg_stat_wal'
     typed 3 "$upgrade --yes" 'rejects VIEW public.outdated' 1234
     sql "$(primary)" 'drop view outdated'
     measured 'upgrades that are refused, and their remedies'
@@ -278,6 +279,7 @@ step_upgrade() {
     stop_writers "$from"
     ! grep -m 1 ' error ' "$work/upgrading.record" || fail "the client of pgbouncer got an error"
     sed -i "s|$version/main|$newer/main|" "$work/rows/[CM_POSTGRES]"
+    ! is_archiving || upgrade_stanza
     version=$newer
     until_all_answer "select current_setting('server_version_num')::int / 10000" "$newer"
     until_healthy
@@ -291,10 +293,10 @@ step_upgrade() {
 }
 
 # subscriber STATEMENT: on a server of its own on host 3.
-subscriber() { as_postgres 3 "/usr/lib/postgresql/$newer/bin/psql" -XAtq -h /srv/consumers -p 5499 -c "$1"; }
+subscriber() { as_postgres 3 "/usr/lib/postgresql/$version/bin/psql" -XAtq -h /srv/consumers -p 5499 -c "$1"; }
 
 start_consumers() {
-    local programs=/usr/lib/postgresql/$newer/bin feed="host=$address user=feed password=feed $timeouts"
+    local programs=/usr/lib/postgresql/$version/bin feed="host=$address user=feed password=feed $timeouts"
     on 3 install -d -o postgres -g postgres /srv/consumers /srv/consumers/wal
     as_postgres 3 "$programs/initdb" --no-sync --auth=peer /srv/consumers/data >/dev/null
     on 3 systemd-run --quiet --unit=subscriber --uid=postgres "$programs/postgres" -D /srv/consumers/data \
@@ -401,7 +403,7 @@ mark=$(lines direct)
 for step in "${steps[@]}"; do
     ((failures == 0)) || break
     [[ " ${chosen[*]} " == *" $step "* ]] || continue
-    if [[ -z $newer && $step == @(upgrade|slots) ]]; then
+    if [[ -z $newer ]] && [[ $step == upgrade || ($step == slots && $version -lt 17) ]]; then
         figures+=("| LEFT OUT: $step | | | | DRCM_NEWER_POSTGRES names no folder |")
         continue
     fi
