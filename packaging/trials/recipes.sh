@@ -2,14 +2,10 @@
 # recipes.sh PACKAGE.deb [RECIPE...]: follows the recipes of the manual, each on new hosts, and takes their listings
 # from the pages. It prints each command with its answer, and fails if one has not the described effect.
 # Three hosts are nodes. The fourth is what a recipe needs beside them: a router, a cloud, a proxy.
-# The hosts (see manual.sh) have these packages, and their services are not enabled:
-#   nginx mariadb-server rsync resource-agents e2fsprogs sqlite3 fence-agents openipmi ipmitool awscli bird2 socat jq
-#   kmod iptables firewalld haproxy prometheus monitoring-plugins-basic keepalived sudo postgresql openssh-server
-#   fence-virt fence-virtd python3-azure python3-novaclient patroni python3-etcd etcd-server pacemaker
-#   pacemaker-cli-utils heartbeat repmgr postgresql-15-auto-failover netplan.io network-manager icinga2
-#   nagios-nrpe-server nagios-nrpe-plugin zabbix-server-pgsql zabbix-frontend-php php-pgsql
+# The hosts (see manual.sh) run Debian 12 or 13, and have the packages that recipes-image.sh installs.
 # The recipe downgrade runs only if DRCM_FORMER_PACKAGE names the package of the previous release.
-# Their program also knows "disk PATH", which gives hosts 1 and 2 the same empty disk under that name.
+# The recipes shared_disk and ocf_group run only if the program of the hosts knows "disk PATH", which gives hosts 1 and
+# 2 the same empty disk under that name. A program that does not know it exits with 2.
 # shellcheck disable=SC2016,SC2317 # Quoted commands are for the hosts, and recipes are called by name.
 set -euo pipefail
 package=$(readlink -f "${1:?recipes.sh PACKAGE.deb [RECIPE...]}")
@@ -26,6 +22,22 @@ put() {
     cat >"$work/file"
     local k
     for k in "${@:2}"; do on "$k" install -D /dev/stdin "$1" <"$work/file"; done
+}
+
+left_out=()
+# leave_out REASON: the last lines name each recipe that has not run.
+leave_out() { left_out+=("LEFT OUT: $recipe, because $1."); }
+
+# share_disk PATH: fails if the hosts cannot have one.
+share_disk() {
+    local code=0
+    "$hosts" disk "$1" >"$work/disk" 2>&1 || code=$?
+    case $code in
+    0) return ;;
+    2) leave_out "these hosts cannot share a disk" ;;
+    *) fail "the hosts get no disk: $(cat "$work/disk")" ;;
+    esac
+    return 1
 }
 
 # The sections of n1, n2 and the witness.
@@ -230,7 +242,7 @@ recovery() {
 
 downgrade() {
     local k
-    [[ -n ${DRCM_FORMER_PACKAGE-} ]] || { say "downgrade is left out: DRCM_FORMER_PACKAGE is not set"; return; }
+    [[ -n ${DRCM_FORMER_PACKAGE-} ]] || { leave_out "DRCM_FORMER_PACKAGE is not set"; return; }
     former() { typed "$1" 'apt-get install -y --allow-downgrades ./former.deb' 'may not start'; }
     newer() { typed "$1" 'apt-get install ./drcm_*_amd64.deb >/dev/null'; }
     for k in 1 2 3; do
@@ -278,5 +290,5 @@ for recipe; do
     ((failures == before)) || on "$asked" sh -c 'drcm status; drcm events tail -n 40' >&2 || true
 done
 
-printf '\nChecks that failed: %s.\n' "$failures"
+printf '%s\n' '' "${left_out[@]}" "Checks that failed: $failures."
 ((failures == 0))

@@ -5,7 +5,7 @@ shared_disk() {
     local disk=/dev/disk/by-id/scsi-360014 version
     version=$(on 1 ls /usr/lib/postgresql)
     sql() { "$hosts" client psql "host=$net.51 user=shop password=shop dbname=postgres connect_timeout=2" -Atc "$1"; }
-    "$hosts" disk $disk
+    share_disk $disk || return 0
     on 1 mkfs.ext4 -q $disk
     own_fence_agent
     on 1 systemctl start "postgresql@$version-main"

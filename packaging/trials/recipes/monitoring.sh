@@ -13,7 +13,7 @@ recipients() {
     local k
     provider
     on 4 systemd-run --quiet --unit=relay -p StandardOutput=append:/root/mails \
-        python3 -um smtpd -n -c DebuggingServer 0.0.0.0:25
+        python3 -um aiosmtpd -n -l 0.0.0.0:25
     printf '#!/bin/sh\necho "$DRCM_ALERT_TEXT" >>/root/alerts\n' | put /etc/drcm/my_cluster_conf/alert.sh 1 2 3
     first_file
     for k in 1 2 3; do on $k sh -c 'umask 077; echo trial >/etc/drcm/.auth/webhook'; done
@@ -137,13 +137,14 @@ PHP
 }
 
 zabbix() {
-    local k session='' template rules='"templates": {"createMissing": true}'
+    local k session='' groups=template_groups template rules='"templates": {"createMissing": true}'
     problems() { zabbix_call problem.get '{"output": ["name"], "groupids": '"$group}"; }
     items() { zabbix_call item.get '{"output": ["key_", "lastvalue", "error"], "groupids": '"$group, $1}"; }
     zabbix_server
     first_file
+    [[ $(zabbix_call apiinfo.version '{}') != '"6.0.'* ]] || groups=groups
     session=$(zabbix_call user.login '{"username": "Admin", "password": "zabbix"}')
-    for k in groups items triggers discoveryRules valueMaps graphs; do
+    for k in $groups items triggers discoveryRules valueMaps graphs; do
         rules+=", \"$k\": {\"createMissing\": true}"
     done
     template=$(on 1 cat /usr/share/drcm/zabbix/drcm.json | on 4 jq -Rs .)

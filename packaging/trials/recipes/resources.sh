@@ -157,7 +157,7 @@ sync_scripts() {
 ocf_group() {
     local disk=/dev/disk/by-id/scsi-360014 version k
     version=$(on 1 ls /usr/lib/postgresql)
-    "$hosts" disk $disk
+    share_disk $disk || return 0
     own_fence_agent
     for k in 1 2; do typed $k 'systemctl disable --now postgresql "postgresql@'"$version"'-main"; mkdir /srv/db'; done
     on 1 sh -ec "mkfs.ext4 -q $disk; mount $disk /srv/db; install -d -o postgres /srv/db/data; cd /
