@@ -75,7 +75,7 @@ give_up_era() {
 all_follow() {
     local k newest streams="select count(*), max(sync_priority) > 0 from pg_stat_replication where state = 'streaming'"
     newest=$(tail -n 100 "$work/direct.record" | acknowledged | tail -n 1)
-    prints '^2.t$' sql "$(primary)" "$streams" || return
-    for k in 1 2 3; do prints '^1$' sql $k "select count(*) from written where id = '$newest'" || return; done
+    [[ $(sql "$(primary)" "$streams") == '2|t' ]] || return
+    for k in 1 2 3; do [[ $(sql $k "select count(*) from written where id = '$newest'") == 1 ]] || return; done
 }
 until_all_follow() { until_true "$patience" "both replicas follow" all_follow; }
