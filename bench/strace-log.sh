@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 command -v strace >/dev/null || { echo "skipped: needs strace" >&2; exit 3; }
-program=${DRCM_SIMULATION:-tests/simulation/bin/Release/net10.0/Drcm.Simulation}
+program=${DRCM_SIMULATION:-tests/simulation/bin/Release/net11.0/Drcm.Simulation}
 [ -x "$program" ] || dotnet build -c Release -v quiet tests/simulation >&2
 directory=${1:-$(mktemp -d)}
 [ $# = 0 ] && own=$directory || own=

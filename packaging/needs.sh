@@ -34,7 +34,7 @@ uses_zlib_of_host() {
 
 programs() {
     if ! has dotnet || ! (cd "$here" && dotnet --version >/dev/null 2>&1); then
-        lacks "the .NET 10 SDK, with dotnet in PATH" "" dotnet-sdk-10.0
+        lacks "the .NET 11 SDK, with dotnet in PATH" "" dotnet-sdk-11.0
     fi
     if [ -n "$CROSS" ]; then
         compiler=${CROSS}gcc

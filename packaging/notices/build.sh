@@ -90,11 +90,6 @@ while IFS=$'\t' read -r _ folder; do
     add_package "$folder"
 done < <(awk -F / '{ print tolower($(NF - 1)) " " $NF "\t" $0 }' <<<"$folders" | sort -u)
 
-# Advisories name SQLite's own version, which is not that of its package.
-sqlite=$(grep -aoE '3\.[0-9]{2}\.[0-9]+' "$programs/libe_sqlite3.so" | sort -u) || :
-[[ $sqlite =~ ^[0-9.]+$ ]] || fail "$programs/libe_sqlite3.so does not name exactly one version of SQLite"
-add SQLite "$sqlite" blessing 'none, public domain' "pkg:generic/sqlite@$sqlite" ''
-
 cat - "$work/list" "$work/texts" >"$programs/notices" <<END
 
 ======== Components of other authors ========

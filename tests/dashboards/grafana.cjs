@@ -11,7 +11,7 @@ const { lastValueFrom } = require('rxjs');
 
 const theme = grafana.createTheme();
 grafana.standardTransformersRegistry.setInit(() => [...new Set(Object.values(grafana.standardTransformers))]
-  .map((transformation) => ({ id: transformation.id, name: transformation.id, transformation })));
+  .map((one) => ({ id: one.id, name: one.id, transformation: async () => one })));
 
 async function ask(panel, target, { url, at, range, scrape, ...chosen }) {
   const step = Math.max(scrape, Math.ceil(range / (panel.maxDataPoints ?? 1000)));

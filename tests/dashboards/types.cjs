@@ -1,17 +1,18 @@
 // Compiles dashboards against the types of @grafana/schema.
+const { spawnSync } = require('node:child_process');
 const fs = require('node:fs');
 const os = require('node:os');
 const path = require('node:path');
-const ts = require('typescript');
 const { panelsOf } = require('./files.cjs');
 
-const root = path.join(path.dirname(require.resolve('@grafana/schema')), '../esm');
+const root = path.join(path.dirname(require.resolve('@grafana/schema')), '../types');
+const compiler = path.join(__dirname, 'node_modules/.bin/tsc');
 const kinds = { stat: 'Stat', timeseries: 'TimeSeries', 'state-timeline': 'StateTimeline', table: 'Table' };
 
 const prelude = [
   `import { Dashboard, Panel, RowPanel, TableFieldOptions } from '${root}/index';`,
   ...Object.values(kinds).map((kind) =>
-    `import * as ${kind} from '${root}/raw/composable/${kind.toLowerCase()}/panelcfg/x/${kind}PanelCfg_types.gen';`),
+    `import * as ${kind} from '${root}/raw/composable/${kind.toLowerCase()}/panelcfg/x/types.gen';`),
   // JSON has words where the types have enumerations, and Grafana fills in what is left out.
   'type Json<T> = unknown extends T ? T : T extends string ? `${T}` : T extends number ? number'
     + ' : T extends (infer E)[] ? Json<E>[] : T extends object ? { [K in keyof T]?: Json<T[K]> } : T;',
@@ -38,16 +39,9 @@ module.exports = (dashboard) => {
   const annotations = { list: dashboard.annotations.list.map(({ expr, titleFormat, ...rest }) => rest) };
   const parts = [['Dashboard', { ...dashboard, annotations, panels: [] }], ...panelsOf(dashboard).flatMap(partsOf)];
   const lines = parts.map(([type, value], i) => `const part${i}: Json<${type}> = ${JSON.stringify(value)};`);
-  const file = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'drcm-types-')), 'dashboard.ts');
-  try {
-    fs.writeFileSync(file, [...prelude, ...lines].join('\n'));
-    const program = ts.createProgram([file], {
-      noEmit: true, strict: true, skipLibCheck: true, types: [], lib: ['lib.es2020.d.ts'],
-      moduleResolution: ts.ModuleResolutionKind.Node10,
-    });
-    return program.getSemanticDiagnostics(program.getSourceFile(file))
-      .map((fault) => ts.flattenDiagnosticMessageText(fault.messageText, ' '));
-  } finally {
-    fs.rmSync(path.dirname(file), { recursive: true });
-  }
+  using folder = fs.mkdtempDisposableSync(path.join(os.tmpdir(), 'drcm-types-'));
+  fs.writeFileSync(path.join(folder.path, 'dashboard.ts'), [...prelude, ...lines].join('\n'));
+  const { status, stdout, stderr } = spawnSync(compiler, ['--noEmit', '--strict', '--skipLibCheck', 'dashboard.ts'],
+    { cwd: folder.path, encoding: 'utf8' });
+  return status === 0 ? [] : `${stdout}${stderr}`.trim().split('\n');
 };

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Compression;
 using MessagePack;
 
@@ -31,7 +30,7 @@ internal static class DefinitionPacking
         var length = Encoding.UTF8.GetByteCount(text);
         if (length <= PlainBytesMax)
         {
-            writer.Write(text);
+            writer.WriteString(text);
             return;
         }
         var packed = length <= EventLimits.DefinitionBytesMax ? Pack(text) : [];
@@ -41,8 +40,8 @@ internal static class DefinitionPacking
                 nameof(text)
             );
         writer.WriteArrayHeader(2);
-        writer.Write(length);
-        writer.Write(packed);
+        writer.WriteInt32(length);
+        writer.WriteBinary(packed);
     }
 
     public static string Read(ref MessagePackReader reader)
@@ -55,11 +54,11 @@ internal static class DefinitionPacking
         var length = reader.ReadInt32();
         if (length is < 0 or > EventLimits.DefinitionBytesMax)
             throw new CorruptEventException($"a definition of {length} bytes");
-        var packed = reader.ReadBytes() ?? throw new CorruptEventException("a definition is missing");
+        var packed = reader.ReadBinary();
         if (packed.Length > EventLimits.DefinitionStoredBytesMax)
             throw new CorruptEventException($"a definition in {packed.Length} bytes");
         var text = new byte[length];
-        if (!BrotliDecoder.TryDecompress(packed.ToArray(), text, out var written) || written != length)
+        if (!BrotliDecoder.TryDecompress(packed, text, out var written) || written != length)
             throw new CorruptEventException("a definition cannot be unpacked");
         return TextReading.Strictly(text);
     }

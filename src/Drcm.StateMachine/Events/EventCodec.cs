@@ -1,6 +1,3 @@
-using System.Buffers;
-using MessagePack;
-
 namespace Drcm.StateMachine.Events;
 
 /// <summary>The stored form of a batch: MessagePack <c>[1, UTC ticks, actor, [[name, [fields], reason, cause], …]]</c>;
@@ -12,31 +9,12 @@ public static class EventCodec
 
     /// <summary>The stored form; deterministic.</summary>
     /// <exception cref="ArgumentException">Too many events, or a text beyond its bound.</exception>
-    public static byte[] Encode(EventBatch batch)
-    {
-        var buffer = new ArrayBufferWriter<byte>(256);
-        var writer = new MessagePackWriter(buffer);
-        StoredFields.Write(ref writer, batch, Batch);
-        writer.Flush();
-        return buffer.WrittenSpan.ToArray();
-    }
+    public static byte[] Encode(EventBatch batch) => StoredFields.Encode(batch, Batch);
 
     /// <summary>Reads what <see cref="Encode"/> of this or a later release wrote.</summary>
     /// <exception cref="UnknownEventException">An event of a later release.</exception>
     /// <exception cref="CorruptEventException">Damaged, out of bounds, or not a batch.</exception>
-    public static EventBatch Decode(ReadOnlyMemory<byte> stored)
-    {
-        try
-        {
-            var reader = new MessagePackReader(stored);
-            var batch = StoredFields.Read<EventBatch>(ref reader, Batch);
-            return reader.End ? batch : throw new CorruptEventException("bytes follow its end");
-        }
-        catch (Exception e) when (StoredFields.DamageOf(e) is { } damage)
-        {
-            throw new CorruptEventException(damage, e);
-        }
-    }
+    public static EventBatch Decode(ReadOnlyMemory<byte> stored) => StoredFields.Decode<EventBatch>(stored.Span, Batch);
 
     private static EventBatch Batch(ref StoredFields f, EventBatch? batch)
     {

@@ -34,52 +34,36 @@ internal ref struct StoredFields
         Read,
     }
 
-    public static void Write<T>(ref MessagePackWriter writer, T value, FieldsOf<T> fields)
+    public static byte[] Encode<T>(T value, FieldsOf<T> fields)
     {
-        var all = new StoredFields(Direction.Write) { _writer = writer, _count = 1 };
-        all.Part(value, fields);
-        writer = all._writer;
+        var all = new StoredFields(Direction.Write) { _writer = new(), _count = 1 };
+        try
+        {
+            all.Part(value, fields);
+            return all._writer.ToArray();
+        }
+        finally
+        {
+            all._writer.Dispose();
+        }
     }
 
-    public static T Read<T>(ref MessagePackReader reader, FieldsOf<T> fields)
+    /// <exception cref="CorruptEventException">Damaged, or out of bounds.</exception>
+    public static T Decode<T>(ReadOnlySpan<byte> stored, FieldsOf<T> fields)
     {
-        var all = new StoredFields(Direction.Read) { _reader = reader, _count = 1 };
-        var value = all.Part(default, fields);
-        reader = all._reader;
-        return value;
-    }
-
-    /// <summary>The damage that an exception of <see cref="MessagePackReader"/> reports; null: it is another
-    /// exception.</summary>
-    public static string? DamageOf(Exception exception) =>
-        exception switch
+        var all = new StoredFields(Direction.Read) { _reader = new(stored), _count = 1 };
+        try
         {
-            MessagePackSerializationException => "not well-formed",
-            EndOfStreamException => "it ends too early",
-            OverflowException => "a number is out of range",
-            // The reader's answer to a text that claims to be longer than 2 GiB.
-            ArgumentOutOfRangeException => "a length is out of range",
-            _ => null,
-        };
-
-    /// <summary>Skips fields. The reader's own Skip is not used, because nested data must not use up the
-    /// stack.</summary>
-    public static void Skip(ref MessagePackReader reader, long fields)
-    {
-        for (; fields > 0; fields--)
+            var value = all.Part(default, fields);
+            return all._reader.End ? value : throw new CorruptEventException("bytes follow its end");
+        }
+        catch (MessagePackSerializationException e)
         {
-            switch (reader.NextMessagePackType)
-            {
-                case MessagePackType.Array:
-                    fields += reader.ReadArrayHeader();
-                    break;
-                case MessagePackType.Map:
-                    fields += 2L * reader.ReadMapHeader();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
+            throw new CorruptEventException("not well-formed", e);
+        }
+        finally
+        {
+            all._reader.Dispose();
         }
     }
 
@@ -124,8 +108,8 @@ internal ref struct StoredFields
             _count = _reader.ReadArrayHeader();
         }
         value = fields(ref this, value);
-        if (_direction == Direction.Read)
-            Skip(ref _reader, _count - _at);
+        for (; _direction == Direction.Read && _at < _count; _at++)
+            _reader.Skip();
         (_at, _count) = (at, count);
         return value;
     }
@@ -180,7 +164,7 @@ internal ref struct StoredFields
     public NodeId? NodeOrNone(NodeId? node) =>
         Pass(
             node?.Value,
-            static (ref w, n) => w.Write(n),
+            static (ref w, n) => w.WriteString(n),
             static (ref r) => r.TryReadNil() ? null : TextReading.Name(ref r)
         )
             is { } name
@@ -208,7 +192,7 @@ internal ref struct StoredFields
     public TimeSpan Span(TimeSpan? span) => new(Natural(span?.Ticks));
 
     public long Long(long? number) =>
-        Pass(number.GetValueOrDefault(), static (ref w, n) => w.Write(n), static (ref r) => r.ReadInt64());
+        Pass(number.GetValueOrDefault(), static (ref w, n) => w.WriteInt64(n), static (ref r) => r.ReadInt64());
 
     /// <summary>A number that is not below zero.</summary>
     public long Natural(long? number, long max = long.MaxValue)
@@ -220,15 +204,15 @@ internal ref struct StoredFields
     }
 
     public int Number(int? number) =>
-        Pass(number.GetValueOrDefault(), static (ref w, n) => w.Write(n), static (ref r) => r.ReadInt32());
+        Pass(number.GetValueOrDefault(), static (ref w, n) => w.WriteInt32(n), static (ref r) => r.ReadInt32());
 
     public bool Flag(bool? flag) =>
-        Pass(flag.GetValueOrDefault(), static (ref w, f) => w.Write(f), static (ref r) => r.ReadBoolean());
+        Pass(flag.GetValueOrDefault(), static (ref w, f) => w.WriteBoolean(f), static (ref r) => r.ReadBoolean());
 
     public DateTimeOffset Time(DateTimeOffset? time) =>
         Pass(
             time.GetValueOrDefault(),
-            static (ref w, t) => w.Write(t.UtcTicks),
+            static (ref w, t) => w.WriteInt64(t.UtcTicks),
             static (ref r) =>
             {
                 var ticks = r.ReadInt64();
@@ -268,7 +252,7 @@ internal ref struct StoredFields
     public ResourceKind Kind(ResourceKind kind) =>
         Pass(
             kind,
-            static (ref w, k) => w.Write(k.Word()),
+            static (ref w, k) => w.WriteString(k.Word()),
             static (ref r) =>
                 TextReading.Name(ref r) is var word && ResourceKinds.TryParse(word, out var kind)
                     ? kind
@@ -280,7 +264,7 @@ internal ref struct StoredFields
         where T : struct, Enum =>
         Pass(
             member.GetValueOrDefault(),
-            static (ref w, m) => w.Write(Unsafe.BitCast<T, int>(m)),
+            static (ref w, m) => w.WriteInt32(Unsafe.BitCast<T, int>(m)),
             static (ref r) =>
             {
                 var number = r.ReadInt32();
@@ -294,7 +278,7 @@ internal ref struct StoredFields
     public int Level(int? level) =>
         Pass(
             level.GetValueOrDefault(),
-            static (ref w, l) => w.Write(l),
+            static (ref w, l) => w.WriteInt32(l),
             static (ref r) =>
             {
                 var level = r.ReadInt32();
@@ -311,7 +295,7 @@ internal ref struct StoredFields
                 $"a text of {text.Length} characters; the bound is {bytesMax} bytes",
                 nameof(text)
             );
-        writer.Write(text);
+        writer.WriteString(text);
     }
 
     /// <returns>The items that were read; none while fields are written.</returns>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using MessagePack;
 
 namespace Drcm.StateMachine.Events;
@@ -8,21 +7,16 @@ internal static class TextReading
 {
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
-    public static string Text(ref MessagePackReader reader, int bytesMax)
-    {
-        if (reader.TryReadStringSpan(out var whole))
-            return Strictly(Bounded(whole, bytesMax));
-        var bytes = reader.ReadStringSequence() ?? throw new CorruptEventException("a text is missing");
-        if (bytes.Length > bytesMax)
-            throw new CorruptEventException($"a text of {bytes.Length} bytes; the bound is {bytesMax}");
-        return Strictly(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
-    }
+    public static string Text(ref MessagePackReader reader, int bytesMax) =>
+        Strictly(reader.ReadRaw(Length(ref reader, bytesMax)));
 
     /// <summary>A text that occurs many times, so that only one copy of it is kept.</summary>
-    public static string Name(ref MessagePackReader reader) =>
-        reader.TryReadStringSpan(out var whole)
-            ? KnownNames.Of(Bounded(whole, EventLimits.NameBytesMax))
-            : Text(ref reader, EventLimits.NameBytesMax);
+    public static string Name(ref MessagePackReader reader)
+    {
+        Span<byte> bytes = stackalloc byte[Length(ref reader, EventLimits.NameBytesMax)];
+        reader.ReadRaw(bytes);
+        return KnownNames.Of(bytes);
+    }
 
     /// <summary>Reads UTF-8. Invalid bytes are an error, and are not replaced.</summary>
     public static string Strictly(ReadOnlySpan<byte> bytes)
@@ -37,8 +31,8 @@ internal static class TextReading
         }
     }
 
-    private static ReadOnlySpan<byte> Bounded(ReadOnlySpan<byte> bytes, int bytesMax) =>
-        bytes.Length <= bytesMax
-            ? bytes
-            : throw new CorruptEventException($"a text of {bytes.Length} bytes; the bound is {bytesMax}");
+    private static int Length(ref MessagePackReader reader, int bytesMax) =>
+        reader.ReadStringHeader() is var length && length <= bytesMax
+            ? length
+            : throw new CorruptEventException($"a text of {length} bytes; the bound is {bytesMax}");
 }

@@ -210,9 +210,9 @@ internal static class StateFields
     private static void WriteStop(ref MessagePackWriter w, StopOrder? stop)
     {
         if (stop is null)
-            w.Write(false);
+            w.WriteBoolean(false);
         else
-            w.Write(stop.RestartOn?.Value);
+            w.WriteString(stop.RestartOn?.Value);
     }
 
     private static StopOrder? ReadStop(ref MessagePackReader r)

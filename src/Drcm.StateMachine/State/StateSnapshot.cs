@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Security.Cryptography;
 using Drcm.StateMachine.Events;
 using MessagePack;
@@ -14,17 +13,32 @@ public static class StateSnapshot
     private const int Parts = 3;
 
     /// <summary>The stored form; deterministic.</summary>
-    public static byte[] Encode(ClusterState state)
+    public static byte[] Encode(ClusterState state) => Wrap(Body(state));
+
+    /// <summary>The stored form with every text in it changed.</summary>
+    public static byte[] WithTexts(ReadOnlyMemory<byte> stored, Func<string, string> change)
     {
-        var body = Body(state);
-        var buffer = new ArrayBufferWriter<byte>(body.Length + 64);
-        var writer = new MessagePackWriter(buffer);
-        writer.WriteArrayHeader(Parts);
-        writer.Write(FormatVersion);
-        writer.Write(SHA256.HashData(body.Span));
-        writer.Write(body.Span);
-        writer.Flush();
-        return buffer.WrittenSpan.ToArray();
+        using var reader = new MessagePackReader(CheckedBody(stored));
+        using var writer = new MessagePackWriter();
+        while (!reader.End)
+        {
+            switch (reader.NextMessagePackType)
+            {
+                case MessagePackType.Array:
+                    writer.WriteArrayHeader(reader.ReadArrayHeader());
+                    break;
+                case MessagePackType.Map:
+                    writer.WriteMapHeader(reader.ReadMapHeader());
+                    break;
+                case MessagePackType.String:
+                    writer.WriteString(change(reader.ReadString()!));
+                    break;
+                default:
+                    writer.WriteRaw(reader.ReadRaw());
+                    break;
+            }
+        }
+        return Wrap(writer.ToArray());
     }
 
     /// <summary>The state exactly as it was, derived parts included.</summary>
@@ -34,13 +48,11 @@ public static class StateSnapshot
     {
         try
         {
-            var reader = new MessagePackReader(stored);
-            var body = CheckedBody(ref reader);
-            var inside = new MessagePackReader(body);
-            var state = StoredFields.Read<ClusterState>(ref inside, StateFields.State);
+            var body = CheckedBody(stored);
+            var state = StoredFields.Decode<ClusterState>(body, StateFields.State);
             // If this release dropped or reordered a field of a later release, the state would differ from that of the
             // other nodes.
-            if (!Body(state).Span.SequenceEqual(body))
+            if (!Body(state).SequenceEqual(body))
                 throw new StateSnapshotException(
                     "it has something that this release does not know: install the release that wrote it"
                 );
@@ -54,23 +66,27 @@ public static class StateSnapshot
         {
             throw new StateSnapshotException("a field is damaged", e);
         }
-        catch (Exception e) when (StoredFields.DamageOf(e) is { } damage)
+        catch (MessagePackSerializationException e)
         {
-            throw new StateSnapshotException(damage, e);
+            throw new StateSnapshotException("not well-formed", e);
         }
     }
 
-    internal static ReadOnlyMemory<byte> Body(ClusterState state)
+    internal static byte[] Body(ClusterState state) => StoredFields.Encode(state, StateFields.State);
+
+    private static byte[] Wrap(byte[] body)
     {
-        var buffer = new ArrayBufferWriter<byte>(4096);
-        var writer = new MessagePackWriter(buffer);
-        StoredFields.Write(ref writer, state, StateFields.State);
-        writer.Flush();
-        return buffer.WrittenMemory;
+        using var writer = new MessagePackWriter();
+        writer.WriteArrayHeader(Parts);
+        writer.WriteInt32(FormatVersion);
+        writer.WriteBinary(SHA256.HashData(body));
+        writer.WriteBinary(body);
+        return writer.ToArray();
     }
 
-    private static byte[] CheckedBody(ref MessagePackReader reader)
+    private static byte[] CheckedBody(ReadOnlyMemory<byte> stored)
     {
+        using var reader = new MessagePackReader(stored);
         var parts = reader.ReadArrayHeader();
         if (parts != Parts)
             throw new StateSnapshotException($"{parts} parts instead of {Parts}");
@@ -79,8 +95,8 @@ public static class StateSnapshot
             throw new StateSnapshotException(
                 $"format {version}; this release reads {FormatVersion}: install the release that wrote it"
             );
-        var digest = reader.ReadBytes()?.ToArray() ?? throw new StateSnapshotException("its digest is missing");
-        var body = reader.ReadBytes()?.ToArray() ?? throw new StateSnapshotException("its body is missing");
+        var digest = reader.ReadBinary();
+        var body = reader.ReadBinary();
         if (!reader.End)
             throw new StateSnapshotException("bytes follow its end");
         return SHA256.HashData(body).SequenceEqual(digest)
@@ -119,5 +135,5 @@ public static class StateDigest
 {
     /// <summary>SHA-256 in lower-case hex over the canonical encoding of everything that is not derived.</summary>
     public static string Of(ClusterState state) =>
-        Convert.ToHexStringLower(SHA256.HashData(StateSnapshot.Body(state).Span));
+        Convert.ToHexStringLower(SHA256.HashData(StateSnapshot.Body(state)));
 }

@@ -39,7 +39,8 @@ public sealed class TransportKeysTests
     [InlineData("old,new", "old", "old", "old", true)]
     [InlineData("new,old", "old,new", "old,new", "new,old", true)]
     [InlineData("new", "old", "old", "new", false)]
-    [InlineData("new", "old,new", "new,old", "new", true)]
+    [InlineData("new", "new,old", "new", "new,old", true)]
+    [InlineData("new", "old,new", "new", "old,new", false)]
     public async Task Handshake_InTheMiddleOfARotation_AsBothSidesAccept(
         string client,
         string server,
@@ -72,7 +73,8 @@ public sealed class TransportKeysTests
         catch (AuthenticationException)
         {
             client.Dispose();
-            return await accepting;
+            await accepting;
+            return false;
         }
     }
 

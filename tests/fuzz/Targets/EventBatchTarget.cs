@@ -94,13 +94,13 @@ internal sealed class EventBatchTarget : FuzzTarget
     /// <summary>Mistake: does not convert the reader's exceptions into the documented one.</summary>
     public override void FeedBroken(byte[] input)
     {
-        var reader = new MessagePackReader(input);
+        using var reader = new MessagePackReader(input);
         if (input is [0x94, 1, ..])
         {
             reader.ReadArrayHeader();
             reader.ReadInt32();
             _ = new DateTimeOffset(reader.ReadInt64(), TimeSpan.Zero);
-            _ = Encoding.UTF8.GetString(reader.ReadRaw().FirstSpan);
+            _ = Encoding.UTF8.GetString(reader.ReadRaw());
         }
     }
 }

@@ -72,7 +72,7 @@ internal sealed class KeepAliveTarget() : FuzzTarget("keep-alive")
             return;
         }
 
-        var reader = new MessagePackReader(input.AsMemory(HeadBytes));
+        using var reader = new MessagePackReader(input.AsMemory(HeadBytes));
         _ = new long[reader.ReadArrayHeader()];
     }
 

@@ -57,16 +57,10 @@ internal sealed class StateSnapshotTarget : FuzzTarget
         {
             try
             {
-                var body = new MessagePackReader(input.AsMemory(HeadBytes)).ReadBytes();
-                SHA256.HashData(body!.Value.FirstSpan).CopyTo(input.AsSpan(4));
+                using var reader = new MessagePackReader(input.AsMemory(HeadBytes));
+                SHA256.HashData(reader.ReadBinary()).CopyTo(input.AsSpan(4));
             }
-            catch (Exception e)
-                when (e
-                        is MessagePackSerializationException
-                            or EndOfStreamException
-                            or ArgumentOutOfRangeException
-                            or InvalidOperationException
-                )
+            catch (MessagePackSerializationException)
             {
                 // The input no longer has a body whose digest could be corrected.
             }
@@ -96,9 +90,9 @@ internal sealed class StateSnapshotTarget : FuzzTarget
     {
         if (input is [0x93, 1, 0xC4, 0x20, ..])
         {
-            var reader = new MessagePackReader(input.AsMemory(4));
+            using var reader = new MessagePackReader(input.AsMemory(4));
             _ = reader.ReadRaw(SHA256.HashSizeInBytes);
-            _ = reader.ReadBytes();
+            _ = reader.ReadBinary();
         }
     }
 }

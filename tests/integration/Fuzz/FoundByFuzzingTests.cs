@@ -38,8 +38,7 @@ public sealed class FoundByFuzzingTests : IDisposable
         Assert.Contains(Remedies.CopyFromOthers, refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The MessagePack reader takes this length for a negative one, and throws an exception that it does not
-    /// document.</summary>
+    /// <summary>As a signed number, this length is negative.</summary>
     [Fact]
     public void Decode_TextThatClaimsMoreThanTwoGiB_RefusedAsDocumented()
     {

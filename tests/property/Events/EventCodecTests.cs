@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
@@ -137,27 +136,25 @@ public sealed class EventCodecTests
 
     private static byte[] Handmade(string name, int extra)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        var w = new MessagePackWriter(buffer);
+        using var w = new MessagePackWriter();
         w.WriteArrayHeader(4 + extra);
-        w.Write(1);
-        w.Write(0L);
-        w.Write("node:n1");
+        w.WriteInt32(1);
+        w.WriteInt64(0L);
+        w.WriteString("node:n1");
         w.WriteArrayHeader(1);
         w.WriteArrayHeader(4 + extra);
-        w.Write(name);
+        w.WriteString(name);
         w.WriteArrayHeader(1 + extra);
-        w.Write("n1");
+        w.WriteString("n1");
         for (var i = 0; i < extra; i++)
-            w.Write("later");
-        w.Write("because");
+            w.WriteString("later");
+        w.WriteString("because");
         w.WriteNil();
         for (var i = 0; i < extra; i++)
-            w.Write(12);
+            w.WriteInt32(12);
         for (var i = 0; i < extra; i++)
-            w.Write(true);
-        w.Flush();
-        return buffer.WrittenSpan.ToArray();
+            w.WriteBoolean(true);
+        return w.ToArray();
     }
 
     private static string Folder([CallerFilePath] string here = "") =>

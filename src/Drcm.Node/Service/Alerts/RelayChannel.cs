@@ -46,9 +46,10 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         CancellationToken cancellationToken
     )
     {
-        using var client = new TolerantClient(row.Tls) { Timeout = (int)ReplyTimeout.TotalMilliseconds };
+        using var client = new RelayClient(row.Tls) { Timeout = (int)ReplyTimeout.TotalMilliseconds };
         var (host, port) = Endpoint();
         var to = before?.Left ?? row.To;
+        var request = new TolerantRequest(mail, to) { TransferProgress = client };
         try
         {
             using var socket = await ConnectAsync(host, port, cancellationToken);
@@ -59,14 +60,7 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
             await client.ConnectAsync(socket, host, port, Security(), cancellationToken);
             if (row.User.Length > 0)
                 await client.AuthenticateAsync(row.User, await PasswordAsync(cancellationToken), cancellationToken);
-            await client.SendAsync(
-                FormatOptions.Default,
-                mail,
-                mail.From.Mailboxes.First(),
-                to.Select(a => new MailboxAddress("", a)),
-                cancellationToken,
-                client
-            );
+            await client.SendAsync(FormatOptions.Default, request, cancellationToken);
             await QuitAsync(client, cancellationToken);
         }
         catch (Exception e)
@@ -83,36 +77,36 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
                         or InvalidOperationException
             )
         {
-            return NotTaken(client, before, to, e);
+            return NotTaken(request, before, to, e);
         }
-        return Taken(client, before);
+        return Taken(request, before);
     }
 
-    private AlertResult Taken(TolerantClient client, MailProgress? before)
+    private AlertResult Taken(TolerantRequest request, MailProgress? before)
     {
         var progress = new MailProgress(
-            [.. client.Deferred.Select(d => d.Address)],
-            [.. before?.Refused ?? [], .. client.Refused.Select(r => r.Why)],
+            [.. request.Deferred.Select(d => d.Address)],
+            [.. before?.Refused ?? [], .. request.Refused.Select(r => r.Why)],
             HasArrived: true
         );
         return progress is { Left.IsEmpty: true, Refused.IsEmpty: true }
             ? new AlertResult(true, $"{row.Relay} took it for {string.Join(", ", row.To)}")
-            : InPart(progress, client.Deferred.Select(d => d.Why));
+            : InPart(progress, request.Deferred.Select(d => d.Why));
     }
 
     /// <summary>After a permanent refusal, a recipient is not tried again unless all were refused.</summary>
-    private AlertResult NotTaken(TolerantClient client, MailProgress? before, ImmutableArray<string> to, Exception e)
+    private AlertResult NotTaken(TolerantRequest request, MailProgress? before, ImmutableArray<string> to, Exception e)
     {
         var progress = new MailProgress(
-            [.. to.Except(client.Refused.Select(r => r.Address), StringComparer.Ordinal)],
-            [.. before?.Refused ?? [], .. client.Refused.Select(r => r.Why)],
+            [.. to.Except(request.Refused.Select(r => r.Address), StringComparer.Ordinal)],
+            [.. before?.Refused ?? [], .. request.Refused.Select(r => r.Why)],
             before?.HasArrived == true
         );
         if (progress is { Left.IsEmpty: true, HasArrived: true })
             return InPart(progress, []);
-        var isOfRecipients = !client.WasAnyTaken && client.Refused.Count + client.Deferred.Count > 0;
+        var isOfRecipients = !request.WasAnyTaken && request.Refused.Count + request.Deferred.Count > 0;
         var why = isOfRecipients
-            ? string.Join("; ", client.Refused.Concat(client.Deferred).Select(r => r.Why))
+            ? string.Join("; ", request.Refused.Concat(request.Deferred).Select(r => r.Why))
             : OneLine(e.Message);
         return AlertResult.Failed($"{row.Relay}: {why}") with
         {
@@ -209,7 +203,7 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
 
     private static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();
 
-    private sealed class TolerantClient : SmtpClient, ITransferProgress
+    private sealed class RelayClient : SmtpClient, ITransferProgress
     {
         private readonly bool _isChecked;
 
@@ -219,7 +213,7 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
             Justification = "Only where plain text would be taken as well; nothing secret goes that way, "
                 + "the reader refuses a user without tls."
         )]
-        public TolerantClient(AlertTls tls)
+        public RelayClient(AlertTls tls)
         {
             // Auto also sends plain text, and an unsigned certificate is not worse than that.
             _isChecked = tls != AlertTls.Auto;
@@ -228,14 +222,6 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
             // Lists of revoked certificates are on the internet, which a site may not reach.
             CheckCertificateRevocation = false;
         }
-
-        /// <summary>Permanent refusals.</summary>
-        public List<(string Address, string Why)> Refused { get; } = [];
-
-        /// <summary>Temporary refusals.</summary>
-        public List<(string Address, string Why)> Deferred { get; } = [];
-
-        public bool WasAnyTaken { get; private set; }
 
         public void Report(long bytesTransferred, long totalSize) => Report(bytesTransferred);
 
@@ -253,14 +239,23 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
             options.CertificateChainPolicy.UrlRetrievalTimeout = IssuerTimeout;
             return options;
         }
+    }
 
-        protected override void OnRecipientNotAccepted(
-            MimeMessage message,
-            MailboxAddress mailbox,
-            SmtpResponse response
-        )
+    /// <summary>Notes the answer for each recipient, and sends the mail to those that are accepted.</summary>
+    private sealed class TolerantRequest(MimeMessage mail, IEnumerable<string> to)
+        : SmtpSendRequest(mail, mail.From.Mailboxes.First(), to.Select(a => new MailboxAddress("", a)))
+    {
+        /// <summary>Permanent refusals.</summary>
+        public List<(string Address, string Why)> Refused { get; } = [];
+
+        /// <summary>Temporary refusals.</summary>
+        public List<(string Address, string Why)> Deferred { get; } = [];
+
+        public bool WasAnyTaken { get; private set; }
+
+        public override void OnRecipientNotAccepted(MailboxAddress mailbox, SmtpResponse response)
         {
-            var why = $"{mailbox.Address} was refused: {(int)response.StatusCode} {OneLine(response.Response)}";
+            var why = $"{mailbox.Address} was refused: {(int)response.StatusCode} {OneLine(response.ResponseText)}";
             // Some relays use 552 for "too many recipients", which is temporary (4.5.3.1.10).
             if ((int)response.StatusCode is < 500 or 552)
                 Deferred.Add((mailbox.Address, why));
@@ -268,10 +263,6 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
                 Refused.Add((mailbox.Address, why));
         }
 
-        protected override void OnRecipientAccepted(
-            MimeMessage message,
-            MailboxAddress mailbox,
-            SmtpResponse response
-        ) => WasAnyTaken = true;
+        public override void OnRecipientAccepted(MailboxAddress mailbox, SmtpResponse response) => WasAnyTaken = true;
     }
 }

@@ -1,12 +1,9 @@
-using System.Buffers;
-using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Drcm.StateMachine.Configuration.Syntax;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Status;
-using MessagePack;
 
 namespace Drcm.Node.Service.Support;
 
@@ -73,47 +70,6 @@ internal static class HiddenState
         }
     }
 
-    /// <summary>The layout is that of <see cref="StateSnapshot"/>: format, digest and body.</summary>
-    private static StateFile With(StateFile file, Func<string, string> change)
-    {
-        var reader = new MessagePackReader(file.State);
-        var (parts, format) = (reader.ReadArrayHeader(), reader.ReadInt32());
-        reader.Skip();
-        var body = Changed(reader.ReadBytes()!.Value, change);
-        var stored = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(stored);
-        writer.WriteArrayHeader(parts);
-        writer.Write(format);
-        writer.Write(SHA256.HashData(body));
-        writer.Write(body);
-        writer.Flush();
-        return file with { State = stored.WrittenMemory };
-    }
-
-    private static byte[] Changed(ReadOnlySequence<byte> body, Func<string, string> change)
-    {
-        var changed = new ArrayBufferWriter<byte>();
-        var reader = new MessagePackReader(body);
-        var writer = new MessagePackWriter(changed);
-        while (!reader.End)
-        {
-            switch (reader.NextMessagePackType)
-            {
-                case MessagePackType.Array:
-                    writer.WriteArrayHeader(reader.ReadArrayHeader());
-                    break;
-                case MessagePackType.Map:
-                    writer.WriteMapHeader(reader.ReadMapHeader());
-                    break;
-                case MessagePackType.String:
-                    writer.Write(change(reader.ReadString()!));
-                    break;
-                default:
-                    writer.WriteRaw(reader.ReadRaw());
-                    break;
-            }
-        }
-        writer.Flush();
-        return changed.WrittenSpan.ToArray();
-    }
+    private static StateFile With(StateFile file, Func<string, string> change) =>
+        file with { State = StateSnapshot.WithTexts(file.State, change) };
 }

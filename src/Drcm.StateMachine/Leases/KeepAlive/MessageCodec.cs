@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Security.Cryptography;
 using Drcm.StateMachine.Events;
-using MessagePack;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
@@ -58,21 +56,16 @@ public sealed class MessageCodec
     /// never makes one.</exception>
     public byte[] Encode(Message message)
     {
-        var buffer = new ArrayBufferWriter<byte>(512);
-        buffer.Write(Magic);
-        buffer.Write([Version]);
-        var writer = new MessagePackWriter(buffer);
-        StoredFields.Write(ref writer, message, MessageFields.Message);
-        writer.Flush();
-        if (buffer.WrittenCount + HMACSHA256.HashSizeInBytes > BytesMax)
+        var body = StoredFields.Encode(message, MessageFields.Message);
+        Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
+        byte[] bytes = [.. Magic, Version, .. body, .. signature];
+        if (bytes.Length > BytesMax)
             throw new ArgumentException(
-                $"a message of {buffer.WrittenCount} bytes is above the bound of {BytesMax}",
+                $"a message of {bytes.Length} bytes is above the bound of {BytesMax}",
                 nameof(message)
             );
-        Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        _keys[0].Sign(buffer.WrittenSpan, signature);
-        buffer.Write(signature);
-        return buffer.WrittenSpan.ToArray();
+        _keys[0].Sign(bytes.AsSpan(..^signature.Length), bytes.AsSpan(^signature.Length..));
+        return bytes;
     }
 
     /// <summary>Encodes an answer and signs it with the key of <paramref name="question"/>, because the sender may know
@@ -100,8 +93,7 @@ public sealed class MessageCodec
         reason = Check(bytes);
         if (reason != RejectReason.None)
             return false;
-        var body = bytes[HeadBytes..^HMACSHA256.HashSizeInBytes].ToArray();
-        message = ReadBody(body);
+        message = ReadBody(bytes[HeadBytes..^HMACSHA256.HashSizeInBytes]);
         if (message is null)
             reason = RejectReason.Malformed;
         return message is not null;
@@ -125,15 +117,13 @@ public sealed class MessageCodec
         return RejectReason.BadSignature;
     }
 
-    private static Message? ReadBody(byte[] body)
+    private static Message? ReadBody(ReadOnlySpan<byte> body)
     {
-        var reader = new MessagePackReader(body);
         try
         {
-            var message = StoredFields.Read<Message>(ref reader, MessageFields.Message);
-            return reader.End ? message : null;
+            return StoredFields.Decode<Message>(body, MessageFields.Message);
         }
-        catch (Exception e) when (e is CorruptEventException || StoredFields.DamageOf(e) is not null)
+        catch (CorruptEventException)
         {
             return null;
         }

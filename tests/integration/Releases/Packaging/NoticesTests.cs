@@ -26,10 +26,9 @@ public sealed class NoticesTests : IDisposable
             File.Copy(Source(project, "packages.lock.json"), _build[$"locks/{project}.json"]);
             File.Copy(Source(project, "obj/project.nuget.cache"), _build[$"obj/{project}/project.nuget.cache"]);
         }
-        var runtime = _build.Make($"sdk/packs/{Runtime}/10.0.1");
+        var runtime = _build.Make($"sdk/packs/{Runtime}/11.0.0");
         _build.Write("obj/Drcm.Cli/release/native/drcm.ilc.rsp", $"-r:{runtime}/runtimes/linux-x64/lib/System.dll\n");
         _build.Write("sdk/ThirdPartyNotices.txt", "Notices of the runtime\n");
-        _build.Write("libe_sqlite3.so", "\0version 3.50.1\0");
     }
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -41,12 +40,12 @@ public sealed class NoticesTests : IDisposable
     {
         Assert.Equal(new ProgramResult(0, "", ""), await BuildAsync());
 
-        string[] expected = [.. Projects.SelectMany(WithCode).Distinct(), $"{Runtime} 10.0.1", "SQLite 3.50.1"];
+        string[] expected = [.. Projects.SelectMany(WithCode).Distinct(), $"{Runtime} 11.0.0"];
         var notices = await File.ReadAllTextAsync(_build["notices"], Test);
         Assert.Equivalent(expected, Components(_build.Root), strict: true);
         Assert.All(expected, c => Assert.Matches($@"\n{c}\n  Copyright: .+\n  License: .+\n  Texts: \d", notices));
         Assert.Contains("Notices of the runtime", notices, StringComparison.Ordinal);
-        Assert.Contains("Milosz Krajewski", notices, StringComparison.Ordinal);
+        Assert.Contains("Yoshifumi Kawai", notices, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,7 +75,6 @@ public sealed class NoticesTests : IDisposable
     [InlineData("obj/Drcm.Node/project.nuget.cache", "was not restored")]
     [InlineData("obj/Drcm.Cli/release/native/drcm.ilc.rsp", "names no .NET runtime")]
     [InlineData("locks/Drcm.Node.json", "names no package")]
-    [InlineData("libe_sqlite3.so", "version of SQLite")]
     public async Task Notices_AnInputIsEmpty_FailInsteadOfLeavingSomethingOut(string input, string said)
     {
         _build.Write(input, "");
@@ -118,8 +116,8 @@ public sealed class NoticesTests : IDisposable
 
     private void AddLibrary(string metadata)
     {
-        _build.Make("new/1.0.0/lib/net10.0");
-        _build.Write("new/1.0.0/lib/net10.0/New.dll", "");
+        _build.Make("new/1.0.0/lib/net11.0");
+        _build.Write("new/1.0.0/lib/net11.0/New.dll", "");
         _build.Write("new/1.0.0/NOTICE", "Notice of the new library\n");
         var nuspec = _build.Write("new/1.0.0/new.nuspec", $"<metadata><id>New</id>{metadata}</metadata>");
         _build.Write("locks/Drcm.Cli.json", "\"New\": {\n  \"resolved\": \"1.0.0\"\n}\n");

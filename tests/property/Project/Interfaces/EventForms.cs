@@ -12,7 +12,7 @@ internal static class EventForms
 
     private static List<string> Of(ClusterEvent sample)
     {
-        var reader = new MessagePackReader(EventCodec.Encode(EventSamples.Batch(sample)));
+        using var reader = new MessagePackReader(EventCodec.Encode(EventSamples.Batch(sample)));
         // [version, time, actor, [[name, [field, ...], reason]]]
         reader.ReadArrayHeader();
         for (var i = 0; i < 3; i++)

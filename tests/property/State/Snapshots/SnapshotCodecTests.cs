@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Drcm.StateMachine;
@@ -144,14 +143,12 @@ public sealed class SnapshotCodecTests
 
     private static byte[] Wrapped(ReadOnlyMemory<byte> body, int format)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        var w = new MessagePackWriter(buffer);
+        using var w = new MessagePackWriter();
         w.WriteArrayHeader(3);
-        w.Write(format);
-        w.Write(SHA256.HashData(body.Span));
-        w.Write(body.Span);
-        w.Flush();
-        return buffer.WrittenSpan.ToArray();
+        w.WriteInt32(format);
+        w.WriteBinary(SHA256.HashData(body.Span));
+        w.WriteBinary(body.Span);
+        return w.ToArray();
     }
 
     private static string Folder([CallerFilePath] string here = "") =>
