@@ -34,6 +34,6 @@ owner=()
 
 rpmbuild -bb --quiet --target "$MACHINE-linux" --buildroot "$stage/build" \
     --define "_topdir $stage/top" --define "_rpmdir $stage/rpms" --define "stage $stage/root" --define "list $stage/files" --define "drcm_version $version" \
-    "${owner[@]}" "$here/drcm.spec" >&2
+    --define "processor_check $here/../deb/preinst" "${owner[@]}" "$here/drcm.spec" >&2
 mkdir -p "$folder"
 find "$stage/rpms" -name '*.rpm' -exec cp -v {} "$folder" \; | sed "s/.* -> '\(.*\)'/\1/"

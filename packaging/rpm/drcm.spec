@@ -1,4 +1,4 @@
-# Built by packaging/rpm/build.sh from programs that are there: stage, list and drcm_version are its to define.
+# Built by packaging/rpm/build.sh from programs that are there: stage, list, processor_check and drcm_version are its to define.
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none
@@ -39,6 +39,7 @@ cp -a %{stage}/. %{buildroot}/
 %files -f %{list}
 
 %pre
+%include %{processor_check}
 # The old package goes after this one has come: it stops and disables its service, and takes what it owns below /etc and this one has not: templates of crontabs, my_cluster_info.sh,
 # settings of the service. All that is set aside here, and comes back in posttrans.
 if [ "$1" = 1 ] && [ -f /usr/sbin/drcm_server ] && [ ! -L /usr/sbin/drcm_server ]; then

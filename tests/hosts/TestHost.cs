@@ -242,7 +242,7 @@ public sealed class TestHost : IAsyncDisposable
         {
             foreach (var process in _started)
                 process.ContinueEntrance();
-            await Task.WhenAny(off, Task.Delay(HostProcess.PollInterval));
+            await off.WaitAsync(HostProcess.PollInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         _started.Clear();
     }

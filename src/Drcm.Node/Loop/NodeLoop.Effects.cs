@@ -306,7 +306,6 @@ internal sealed partial class NodeLoop : INodeEffects
                 AppendStatus.Committed => ProposalFate.Committed,
                 AppendStatus.Stale or AppendStatus.Rejected => ProposalFate.WithoutEffect,
                 AppendStatus.Unknown => ProposalFate.Unknown,
-                _ => throw new System.Diagnostics.UnreachableException(),
             };
             Post(now => _core.ProposalEnded(now, id, fate, new LogIndex(outcome.Index)));
         }

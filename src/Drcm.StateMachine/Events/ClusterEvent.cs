@@ -6,7 +6,7 @@ namespace Drcm.StateMachine.Events;
 /// <summary>Something that happened, as committed in the log. Past tense; never renamed, never reused
 /// (CONTRIBUTING.md). Everything else about an event is in its row of <see cref="EventTable"/>. Apply accepts every
 /// event: a stale or meaningless one changes nothing.</summary>
-public abstract record ClusterEvent
+public closed record ClusterEvent
 {
     private protected ClusterEvent(EventType type) => Type = type;
 

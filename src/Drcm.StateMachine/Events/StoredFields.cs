@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MessagePack;
+using SerializerFoundation.CodeAnalysis;
 
 namespace Drcm.StateMachine.Events;
 
@@ -10,7 +11,8 @@ internal delegate T FieldsOf<T>(ref StoredFields fields, T? value);
 /// <summary>Writes or reads the fields of an event or a state in stored order. Each method returns its field, so that
 /// one expression (<see cref="EventTable"/>) works in both directions. While fields are written, the returned values
 /// have no meaning.</summary>
-internal ref struct StoredFields
+[NonCopyable]
+internal ref struct StoredFields : IDisposable
 {
     private readonly Direction _direction;
     private MessagePackWriter _writer;
@@ -44,7 +46,7 @@ internal ref struct StoredFields
         }
         finally
         {
-            all._writer.Dispose();
+            all.Dispose();
         }
     }
 
@@ -63,8 +65,14 @@ internal ref struct StoredFields
         }
         finally
         {
-            all._reader.Dispose();
+            all.Dispose();
         }
+    }
+
+    public void Dispose()
+    {
+        _writer.Dispose();
+        _reader.Dispose();
     }
 
     /// <summary>Call this before a field that earlier releases lack. The field is left out as long as it and all fields

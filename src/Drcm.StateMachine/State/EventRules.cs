@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.State.Rules;
 
@@ -103,6 +102,5 @@ internal static class EventRules
             DiskUnguarded e => DiskRecords.Apply(state, e),
             DiskOutdated e => DiskRecords.Apply(state, context, e),
             DiskCurrent e => DiskRecords.Apply(state, e),
-            _ => throw new UnreachableException($"{EventNames.Of(happened)} has no rule"),
         };
 }

@@ -134,7 +134,7 @@ internal sealed class MemberHost(TestHost host) : IDisposable
             for (
                 var gone = _process?.WaitForExitAsync(CancellationToken.None) ?? Task.CompletedTask;
                 !gone.IsCompleted;
-                await Task.WhenAny(gone, Task.Delay(KillAgain))
+                await gone.WaitAsync(KillAgain).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing)
             )
             {
                 _process!.Kill(SigKill);

@@ -26,7 +26,7 @@ internal sealed class CrontabRemovals
         var removal = new Removal();
         removal.Done = RepeatAsync(tryRemove, removal.Unwanted.Task);
         _removals[crontab] = removal;
-        return await Task.WhenAny(removal.Done, Task.Delay(Patience)) == removal.Done;
+        return await EndsWithinAsync(removal.Done, Patience);
     }
 
     /// <summary>Waits until no removal can hit the next file any more.</summary>
@@ -45,8 +45,14 @@ internal sealed class CrontabRemovals
         const TaskCreationOptions ownThread = TaskCreationOptions.LongRunning;
         while (
             !await Task.Factory.StartNew(tryRemove, CancellationToken.None, ownThread, TaskScheduler.Default)
-            && await Task.WhenAny(unwanted, Task.Delay(RetryPause)) != unwanted
+            && !await EndsWithinAsync(unwanted, RetryPause)
         ) { }
+    }
+
+    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan time)
+    {
+        await task.WaitAsync(time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
     }
 
     private sealed class Removal

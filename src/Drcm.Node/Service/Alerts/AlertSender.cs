@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Drcm.Node.Host.Scripts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Model;
@@ -63,7 +62,6 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
                     message.Progress,
                     timeout.Token
                 ),
-                _ => throw new UnreachableException(),
             };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

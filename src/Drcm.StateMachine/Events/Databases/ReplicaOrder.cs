@@ -7,7 +7,7 @@ namespace Drcm.StateMachine.Events.Databases;
 /// docs/internals/postgres.md.</summary>
 /// <param name="Entry">Log index of what the order follows from. Reports name it
 /// (<see cref="ReplicaReport.Entry"/>).</param>
-public abstract record ReplicaOrder(LogIndex Entry)
+public closed record ReplicaOrder(LogIndex Entry)
 {
     /// <summary>See <see cref="DatabaseState.Loss"/>.</summary>
     public Promotion? Loss { get; init; }

@@ -93,7 +93,6 @@ public sealed class Forecast
             WhatIf.NodeBack { Node: var node } => Boot([node]),
             WhatIf.NodesBack { Nodes: var nodes } => Boot(nodes),
             WhatIf.ResourceBroken { Resource: var resource } => Break(resource),
-            _ => throw new System.Diagnostics.UnreachableException(),
         };
         // The forecast of a command leaves out what follows hours later, when other requests expire.
         _lastEnd = happens is WhatIf.Commanded ? Ends().Except(wishes).Max(w => w.Until) : DateTimeOffset.MaxValue;

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Commands;
 namespace Drcm.StateMachine.Views.Forecasts;
 
 /// <summary>Something that may happen to a cluster, and whose consequences are to be known before it does.</summary>
-public abstract record WhatIf
+public closed record WhatIf
 {
     private WhatIf() { }
 

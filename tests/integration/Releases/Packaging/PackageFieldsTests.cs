@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
 
-/// <summary>What the real packages say about their owner and their license. A stand-in replaces the files.</summary>
+/// <summary>What the real packages say about owner, license and processor. A stand-in replaces the files.</summary>
 [Calm]
 public sealed class PackageFieldsTests : IDisposable
 {
@@ -20,6 +20,7 @@ public sealed class PackageFieldsTests : IDisposable
         SourceTree.Needs("dpkg-deb", "rpmbuild");
         _tree.Copy("packaging/deb/build.sh", "packaging/deb/control", "packaging/deb/configuration.sh");
         _tree.Copy("packaging/deb/lintian-overrides", "packaging/rpm/build.sh", "packaging/rpm/drcm.spec");
+        _tree.Copy("packaging/deb/preinst");
         _tree.StandIn("bin/drcmd", "echo drcmd 2.1.0");
         _tree.StandIn("tools/dpkg-shlibdeps", "echo shlibs:Depends=libc6");
         _tree.StandIn(
@@ -54,6 +55,20 @@ public sealed class PackageFieldsTests : IDisposable
     [InlineData(Rpm)]
     public async Task Package_OwnerIsNotSet_NamesNoAddress(string show) =>
         Assert.DoesNotMatch("Homepage|URL|Packager|vulnerabilities", await _tree.OutputAsync(show));
+
+    [Theory]
+    [InlineData("dpkg-deb --info $(packaging/deb/build.sh bin out) preinst")]
+    [InlineData("rpm -qp --queryformat '%{PREIN}' $(packaging/rpm/build.sh bin out 2>/dev/null)")]
+    public async Task Package_ProcessorIsTooOld_IsRefusedBeforeAnyFileIsReplaced(string script)
+    {
+        await _tree.OutputAsync($"{script} >before");
+        _tree.StandIn("tools/grep", "[ -n \"$flags\" ] && echo \"flags : $flags\"");
+        Task<string> InstallAsync(string flags) => _tree.OutputAsync($"flags='{flags}' sh before 2 2>&1 || echo $?");
+
+        Assert.Matches("lacks ssse3.*kvm64.*\n1$", await InstallAsync("fpu sse sse2 pni cx16"));
+        Assert.Empty(await InstallAsync("fpu sse sse2 pni ssse3 sse4_1 sse4_2 popcnt"));
+        Assert.Empty(await InstallAsync(""));
+    }
 
     [Fact]
     public async Task Rpm_WithoutItsDocuments_StillHasTheNotices() =>

@@ -85,7 +85,6 @@ public sealed class ReplicaAgent(WorkState work, MaintenanceHold maintenance, Re
                 DemoteForSwitchover demote => new PrimaryOrders(attempt).SwitchOverAsync(demote),
                 StayStopped => StayStoppedAsync(attempt),
                 StopManaging => attempt.DoAsync(new Step.Release()),
-                _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
             }
         );
     }
