@@ -100,7 +100,8 @@ internal static class RemoveNodeCommand
             {
                 await terminal.Error.WriteLineAsync(
                     $"drcm: cm.cfg no longer has {name}, but its daemon still runs; undo that with drcm config "
-                        + $"rollback, or correct the error, and {EndByHand(name)}"
+                        + $"rollback, or correct the error, and {EndByHand(name)}",
+                    CancellationToken.None
                 );
             }
             return exit;
@@ -254,7 +255,7 @@ internal static class RemoveNodeCommand
             );
         }
         foreach (var line in answer.Lines)
-            await (asJson ? terminal.Error : terminal.Out).WriteLineAsync(line);
+            await (asJson ? terminal.Error : terminal.Out).WriteLineAsync(line, CancellationToken.None);
         return ExitCodes.Success;
     }
 }

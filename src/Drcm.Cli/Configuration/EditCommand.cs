@@ -75,7 +75,10 @@ internal static class EditCommand
         } while (!choices.IsSure && WantsToCorrect(terminal, draft, CmConfigReader.Read(text)));
         if (text == basis.Text)
         {
-            await terminal.Error.WriteLineAsync("The text is unchanged, so nothing was applied.");
+            await terminal.Error.WriteLineAsync(
+                "The text is unchanged, so nothing was applied.",
+                CancellationToken.None
+            );
             return ExitCodes.Success;
         }
         var exit = await ApplyCommand.RunAsync(terminal, draft.Path, text, choices, client, cancellationToken);

@@ -134,6 +134,5 @@ public sealed class StateSnapshotException(string what, Exception? inner = null)
 public static class StateDigest
 {
     /// <summary>SHA-256 in lower-case hex over the canonical encoding of everything that is not derived.</summary>
-    public static string Of(ClusterState state) =>
-        Convert.ToHexStringLower(SHA256.HashData(StateSnapshot.Body(state)));
+    public static string Of(ClusterState state) => Convert.ToHexStringLower(SHA256.HashData(StateSnapshot.Body(state)));
 }

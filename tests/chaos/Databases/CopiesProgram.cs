@@ -73,7 +73,7 @@ internal static class CopiesProgram
             return await RefuseAsync(why);
         await using var run = await TestRun.BeginAsync(cancellationToken);
         if (cuts == 0)
-            await Console.Error.WriteLineAsync($"seed {seed}");
+            await Console.Error.WriteLineAsync($"seed {seed}", CancellationToken.None);
         try
         {
             if (cuts > 0)
@@ -95,7 +95,7 @@ internal static class CopiesProgram
         }
         catch (TimeoutException e)
         {
-            await Console.Error.WriteLineAsync(e.Message);
+            await Console.Error.WriteLineAsync(e.Message, CancellationToken.None);
             return 1;
         }
     }

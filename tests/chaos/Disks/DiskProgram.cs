@@ -46,7 +46,7 @@ internal static class DiskProgram
         if (Array.Find([TestNetwork.WhyUnavailable, SpoolDisk.WhyUnavailable], why => why.Length > 0) is { } obstacle)
             return await RefuseAsync(obstacle);
         await using var run = await TestRun.BeginAsync(cancellationToken);
-        await Console.Error.WriteLineAsync($"seed {seed}");
+        await Console.Error.WriteLineAsync($"seed {seed}", CancellationToken.None);
         var problems = await DiskRun.RunAsync(
             TimeSpan.FromMinutes(minutes),
             hosts,

@@ -67,7 +67,7 @@ internal sealed class ControlRequestTarget() : FuzzTarget("control-request")
     {
         try
         {
-            _ = JsonDocument.Parse(Encoding.UTF8.GetString(input)).RootElement.GetProperty("protocol").GetInt32();
+            _ = JsonElement.Parse(Encoding.UTF8.GetString(input)).GetProperty("protocol").GetInt32();
         }
         catch (JsonException)
         {

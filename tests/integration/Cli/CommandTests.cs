@@ -286,7 +286,7 @@ public sealed class CommandTests
 
         var result = await DrcmAsync("resource", "move", name, "n2", "--json", "--socket", served.Path);
 
-        var answer = JsonDocument.Parse(result.Output).RootElement;
+        var answer = JsonElement.Parse(result.Output);
         Assert.Equal(
             (exit, "refused", refusal),
             (result.Exit, answer.GetProperty("outcome").GetString(), answer.GetProperty("refusal").GetString())

@@ -23,14 +23,14 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
         }
         catch (FormatException e)
         {
-            await errors.WriteLineAsync($"{ServerProgram.Name}: {e.Message}");
+            await errors.WriteLineAsync($"{ServerProgram.Name}: {e.Message}", CancellationToken.None);
             return ExitCodes.Failed;
         }
         switch (parts is [var command, ..] ? command : "")
         {
             case "cm_stat":
                 var (view, isAnswered) = await _look.ViewAsync(cancellationToken);
-                await output.WriteAsync(StatusMonitor.Render(view));
+                await output.WriteAsync(StatusMonitor.Render(view), CancellationToken.None);
                 return isAnswered ? ExitCodes.Success : ExitCodes.Failed;
             case "rstats":
                 return await StatsAsync(asked.Node, cancellationToken);
@@ -39,12 +39,13 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
             case "printcfg":
                 return CheckConfig.Print(arguments.ConfigFile, output, errors);
             case "help":
-                await output.WriteAsync(ServerTexts.ClientHelp);
+                await output.WriteAsync(ServerTexts.ClientHelp, CancellationToken.None);
                 return ExitCodes.Success;
             default:
                 await errors.WriteLineAsync(
                     $"{ServerProgram.Name}: ERROR - there is no command {words}; the commands are cm_stat, rstats, "
-                        + "ping, printcfg and help"
+                        + "ping, printcfg and help",
+                    CancellationToken.None
                 );
                 return ExitCodes.Failed;
         }
@@ -56,7 +57,7 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
         var nodes = Called(view, name);
         if (nodes.Count == 0)
             return await NoSuchAsync("rstats", name);
-        await output.WriteAsync(RawStats.Render(view, nodes));
+        await output.WriteAsync(RawStats.Render(view, nodes), CancellationToken.None);
         return nodes.All(n => n.IsUp || (name is null && !n.IsActive)) ? ExitCodes.Success : ExitCodes.Failed;
     }
 
@@ -70,11 +71,11 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
         }
         if (rounds[0].Count == 0)
         {
-            await output.WriteAsync($"ping {asked.Node}\n");
+            await output.WriteAsync($"ping {asked.Node}\n", CancellationToken.None);
             return await NoSuchAsync("ping", asked.Node);
         }
         var (text, isGood) = PingReport.Render(asked.Node, rounds);
-        await output.WriteAsync(text);
+        await output.WriteAsync(text, CancellationToken.None);
         return isGood ? ExitCodes.Success : ExitCodes.Failed;
     }
 

@@ -78,12 +78,15 @@ internal sealed class ClusterQuestions(ServerArguments arguments, TextWriter err
                         .Select(line => JsonSerializer.Deserialize(line, ControlJson.Default.NodeAnswer))
                         .OfType<NodeAnswer>(),
                 ];
-            await errors.WriteAsync(run.Errors);
+            await errors.WriteAsync(run.Errors, CancellationToken.None);
             throw why;
         }
         catch (Exception e) when (e is FileNotFoundException or System.ComponentModel.Win32Exception or JsonException)
         {
-            await errors.WriteLineAsync($"{ServerProgram.Name}: the other nodes cannot be asked: {e.Message}");
+            await errors.WriteLineAsync(
+                $"{ServerProgram.Name}: the other nodes cannot be asked: {e.Message}",
+                CancellationToken.None
+            );
             throw why;
         }
     }

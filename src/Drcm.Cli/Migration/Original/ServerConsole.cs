@@ -27,7 +27,7 @@ internal sealed class ServerConsole(Terminal terminal, ClientCommands commands)
     {
         if (command == "help")
         {
-            await terminal.Out.WriteAsync(ServerTexts.ConsoleHelp);
+            await terminal.Out.WriteAsync(ServerTexts.ConsoleHelp, CancellationToken.None);
             return ExitCodes.Success;
         }
         try
@@ -36,7 +36,7 @@ internal sealed class ServerConsole(Terminal terminal, ClientCommands commands)
         }
         catch (ControlException e)
         {
-            await terminal.Error.WriteLineAsync($"{ServerProgram.Name}: {e.Text}");
+            await terminal.Error.WriteLineAsync($"{ServerProgram.Name}: {e.Text}", CancellationToken.None);
             return e.Code;
         }
     }

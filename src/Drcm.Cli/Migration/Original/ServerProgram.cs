@@ -71,7 +71,7 @@ internal static class ServerProgram
         }
         catch (ControlException e)
         {
-            await terminal.Error.WriteLineAsync($"{Name}: {e.Text}");
+            await terminal.Error.WriteLineAsync($"{Name}: {e.Text}", CancellationToken.None);
             return e.Code;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

@@ -30,7 +30,7 @@ internal static class OtherDatabases
             $"{node} has OTHER DATABASES ({Words.Size(host.Bytes)}) in {host.Directory}. Their server is "
             + "stopped, and they are set aside until you remove them.";
         if (isDryRun || isSure)
-            await terminal.Error.WriteLineAsync($"drcm: warning: {danger}");
+            await terminal.Error.WriteLineAsync($"drcm: warning: {danger}", CancellationToken.None);
         else
             Confirmation.Ask(terminal, "postgres reinit", danger, "yes", "that", $"{danger} To agree, add --yes");
         if (!isDryRun)

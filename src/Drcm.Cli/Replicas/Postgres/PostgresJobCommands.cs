@@ -139,11 +139,13 @@ internal static class PostgresJobCommands
         catch (OperationCanceledException) when (hasBegun)
         {
             await parsed.Terminal.Error.WriteLineAsync(
-                "drcm: the daemon continues; drcm.log of this node has the next steps"
+                "drcm: the daemon continues; drcm.log of this node has the next steps",
+                CancellationToken.None
             );
             if (request.Job != DatabaseJobs.Cancel)
                 await parsed.Terminal.Error.WriteLineAsync(
-                    $"drcm: to end it, run drcm postgres cancel {NicknameIn(parsed)}"
+                    $"drcm: to end it, run drcm postgres cancel {NicknameIn(parsed)}",
+                    CancellationToken.None
                 );
             return ExitCodes.Interrupted;
         }

@@ -71,5 +71,8 @@ internal static class HiddenState
     }
 
     private static StateFile With(StateFile file, Func<string, string> change) =>
-        file with { State = StateSnapshot.WithTexts(file.State, change) };
+        file with
+        {
+            State = StateSnapshot.WithTexts(file.State, change),
+        };
 }

@@ -138,7 +138,8 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     /// matter whether a replica has it.</summary>
     private async Task EndSessionIfWaitingAsync(int process, Task commit)
     {
-        if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit)
+        await commit.WaitAsync(CommitTimeout, files.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!commit.IsCompleted)
             Postmaster.EndProcess(files, process);
     }
 }
