@@ -82,12 +82,11 @@ internal static class DaemonHost
         );
         builder.Services.AddSingleton<Daemon>();
         // Added before the daemon, so that it ends after the daemon and also watches a handover.
-        if (SystemdHelpers.IsSystemdService())
-            builder.Services.AddHostedService(s => new ServiceWatchdog(
-                s.GetRequiredService<DaemonParts>().Loop,
-                new SystemdNotifier(),
-                TimeProvider.System
-            ));
+        builder.Services.AddHostedService(s => new ServiceWatchdog(
+            s.GetRequiredService<DaemonParts>().Loop,
+            s.GetService<ISystemdNotifier>(),
+            TimeProvider.System
+        ));
         builder.Services.AddHostedService(s => new HostWatch(
             identity.Id,
             FileFacts.RealPath(identity.Local.RunDir),

@@ -7,7 +7,8 @@ namespace Drcm.Node.Startup;
 /// <summary>Signals to systemd that the node loop is alive (<c>WatchdogSec</c> of the unit). Each signal needs an
 /// answer of the loop. So a daemon whose loop hangs is killed and restarted even while it holds no lease, and therefore
 /// has no deadline.</summary>
-internal sealed class ServiceWatchdog(NodeLoop loop, ISystemdNotifier notifier, TimeProvider time) : BackgroundService
+/// <param name="notifier">That of the host, which takes the socket out of the environment. Null: no systemd.</param>
+internal sealed class ServiceWatchdog(NodeLoop loop, ISystemdNotifier? notifier, TimeProvider time) : BackgroundService
 {
     public const string Variable = "WATCHDOG_USEC";
 
@@ -26,7 +27,7 @@ internal sealed class ServiceWatchdog(NodeLoop loop, ISystemdNotifier notifier, 
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (Pace(Environment.GetEnvironmentVariable(Variable)) is not { } pace)
+        if (notifier is null || Pace(Environment.GetEnvironmentVariable(Variable)) is not { } pace)
             return;
         using var timer = new PeriodicTimer(pace, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))

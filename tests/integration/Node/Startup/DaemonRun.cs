@@ -37,12 +37,16 @@ internal sealed class DaemonRun : IDisposable
         StartProgram(TestPrograms.Daemon, directory, more);
 
     /// <param name="program">Path of a drcmd, of this or of another release.</param>
-    public static DaemonRun StartProgram(string program, TemporaryDirectory directory, params string[] more)
+    public static DaemonRun StartProgram(string program, TemporaryDirectory directory, params string[] more) =>
+        StartCommand([program], directory, more);
+
+    /// <param name="command">Arguments of env: variables, and then the path of a drcmd.</param>
+    public static DaemonRun StartCommand(string[] command, TemporaryDirectory directory, params string[] more)
     {
         string[] configuration = more is ["--config", ..] ? more : ["--config", directory["cm.cfg"], .. more];
         Examine(configuration[1]);
         // Under nohup, the daemon would inherit that SIGHUP is ignored.
-        string[] words = [.. TestPrograms.Patiently, "env", "--default-signal=HUP", program];
+        string[] words = [.. TestPrograms.Patiently, "env", "--default-signal=HUP", .. command];
         var start = new ProcessStartInfo(words[0], words[1..])
         {
             UseShellExecute = false,

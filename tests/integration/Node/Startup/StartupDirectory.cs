@@ -58,5 +58,9 @@ internal sealed class StartupDirectory : IDisposable
     public DaemonRun Start(params string[] more) =>
         DaemonRun.Start(_files, more.Length > 0 ? more : ["--node", "node-a"]);
 
+    /// <param name="variables">NAME=VALUE.</param>
+    public DaemonRun StartWith(params string[] variables) =>
+        DaemonRun.StartCommand([.. variables, TestPrograms.Daemon], _files, "--node", "node-a");
+
     public void Dispose() => _files.Dispose();
 }
