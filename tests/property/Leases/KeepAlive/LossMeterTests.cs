@@ -64,6 +64,20 @@ public sealed class LossMeterTests
         Assert.DoesNotContain(seen, loss => loss?.IsLasting == true);
     }
 
+    [Fact]
+    public void Judge_NodeComesBackAndAnswersSomeOldKeepAlives_DoesNotLast()
+    {
+        var meter = new LossMeter();
+        for (var ms = 0; ms <= 20_000; ms += 300)
+            meter.Send(TimeSpan.FromMilliseconds(ms), ms);
+        for (var ms = 0; ms <= 20_000; ms += 600)
+            meter.Answer(ms, Own[0], null);
+
+        var loss = meter.Judge(TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(30), new NodeId("n2"));
+
+        Assert.NotEqual(true, loss?.IsLasting);
+    }
+
     /// <returns>The result of each second.</returns>
     private static LossReport?[] Run(int paceMs, int paths, Func<double, int, bool> isLost)
     {

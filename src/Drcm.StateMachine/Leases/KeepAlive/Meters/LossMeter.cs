@@ -22,6 +22,10 @@ internal sealed class LossMeter
     /// <summary>Enough for a window of the fastest timing.</summary>
     private const int SentMax = 4096;
 
+    /// <summary>An answer that is later than this ends a backlog. A node that comes back gets old keep-alives over TCP
+    /// and answers some of them, which says nothing about the cable.</summary>
+    private static readonly TimeSpan Backlog = TimeSpan.FromSeconds(2);
+
     private readonly List<(long Sequence, TimeSpan At, uint AnsweredOver)> _sent = [];
     private readonly List<(IPAddress? Own, IPAddress? Other)> _paths = [];
     private bool _isLasting;
@@ -44,6 +48,11 @@ internal sealed class LossMeter
             at--;
         if (at < 0 || _sent[at].Sequence != sequence)
             return;
+        if (_sent[^1].At - _sent[at].At > Backlog)
+        {
+            _sent.RemoveRange(0, at + 1);
+            return;
+        }
         var path = 0;
         while (path < _paths.Count && !(Equals(_paths[path].Own, own) && Equals(_paths[path].Other, other)))
             path++;
