@@ -131,7 +131,7 @@ public sealed class LauncherTests : IDisposable
         var result = await LaunchAsync();
 
         Assert.Equal(1, result.Exit);
-        Assert.Contains("the .NET SDK is missing; install version 10.0", result.Errors, StringComparison.Ordinal);
+        Assert.Contains("the .NET SDK is missing; install version 11.0", result.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

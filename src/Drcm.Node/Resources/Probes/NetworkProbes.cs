@@ -82,7 +82,7 @@ internal sealed class HttpProbe(Uri url, NameLookup? names = null) : Probe
         }
         catch (Exception e) when (e is HttpRequestException or IOException)
         {
-            return new CheckResult($"{url.AbsoluteUri}: {(e.InnerException ?? e).Message}");
+            return new CheckResult($"{url.AbsoluteUri}: {e.GetBaseException().Message}");
         }
     }
 

@@ -71,7 +71,7 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
                         HttpRequestError: HttpRequestError.SecureConnectionError,
                         InnerException: { } tls
                     }
-                    ? $"no TLS connection: {tls.Message}"
+                    ? $"no TLS connection: {tls.GetBaseException().Message}"
                     : e.Message
             );
         }
