@@ -156,6 +156,10 @@ job "lvs.conf travels to the second director"
 until_true $patience "the file is copied" on 1 drcm config apply /etc/drcm/cm.cfg --with-files
 on 1 cat /etc/drcm/lvs.conf | on 2 cmp - /etc/drcm/lvs.conf || fail "h2 has another lvs.conf"
 until_served 1
+until_true $patience "the checker runs on h2" \
+    holds 'any(.slots[]; .kind == "service" and .owner == "h2" and .phase == "started")' on 3 drcm status
+# Its starts without the file have failed.
+on 1 drcm resource clear service:lvs@h2
 until_healthy
 on 1 sync
 
