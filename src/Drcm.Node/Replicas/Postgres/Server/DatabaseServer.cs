@@ -130,20 +130,25 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     }
 
     /// <summary>Begins a fast shutdown, and does not wait for its end.</summary>
-    public void End()
+    /// <returns>False: there is no postmaster.pid of a running server.</returns>
+    public bool End()
     {
-        if (Running is { } server)
-            _ = Posix.Kill(server.Id, SigInt);
+        if (Running is not { } server)
+            return false;
+        _ = Posix.Kill(server.Id, SigInt);
+        return true;
     }
 
     /// <summary>Stops the server with a fast shutdown, which ends all sessions and writes a checkpoint.</summary>
     /// <exception cref="OperationCanceledException">It still runs.</exception>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        End();
+        var isAsked = End();
         var checkpointSeenAt = default(long?);
         while (Postmaster.Processes(files).Any())
         {
+            // After a cancelled start, the server may write postmaster.pid only now.
+            isAsked = isAsked || End();
             checkpointSeenAt = ControlFile.Of(files).IsStopped ? checkpointSeenAt ?? Time.GetTimestamp() : null;
             if (checkpointSeenAt is { } at && Time.GetElapsedTime(at) > LingerTimeout)
             {

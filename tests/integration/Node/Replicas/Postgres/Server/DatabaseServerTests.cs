@@ -48,6 +48,22 @@ public sealed class DatabaseServerTests
     }
 
     [Fact]
+    public async Task StopAsync_ServerWritesItsPidFileOnlyAfterwards_StopsIt()
+    {
+        await using var database = await TestDatabase.MakeAsync();
+        await database.StartAsync();
+        var (server, file) = (new DatabaseServer(database.Files), Postmaster.FileOf(database.Files));
+        File.Move(file, $"{file}.later");
+
+        var stop = server.StopAsync(TestContext.Current.CancellationToken);
+        File.Move($"{file}.later", file);
+
+        await Wait.UntilAsync("it has stopped", () => stop.IsCompleted, TestContext.Current.CancellationToken);
+        await stop;
+        Assert.Null(server.Running);
+    }
+
+    [Fact]
     public async Task StopAsync_ArchiveHangs_EndsWithDataThatAreStoppedInOrder()
     {
         await using var database = await TestDatabase.MakeAsync();
