@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Startup;
 
-/// <summary>systemd kills a daemon from which it hears nothing. The test takes its place at the socket.</summary>
+/// <summary>The daemon sends READY=1 and WATCHDOG=1 to the socket of systemd, which would kill it otherwise.</summary>
 public sealed class ServiceWatchdogTests : IDisposable
 {
     private readonly StartupDirectory _directory = new();
