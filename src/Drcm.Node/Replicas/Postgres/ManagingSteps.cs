@@ -96,8 +96,7 @@ internal sealed class ManagingSteps(
     /// <summary>Clears what an interrupted order has left on a running server.</summary>
     private async Task PrepareRunningServerAsync(Postmaster server)
     {
-        // A daemon that was killed during a switchover may have left the postmaster halted by SIGSTOP.
-        DatabaseServer.LetClientsIn(server.Id);
+        DatabaseServer.EndLeftoverHalt(server.Id);
         // A daemon that was killed while it tried new settings may have left some that let no session in.
         if (!_hasRunAnOrder && server.IsOwn(context.Files) && BestEffort.Read(postgres.Settings.WriteIncluded, false))
             postgres.Server.Reload();

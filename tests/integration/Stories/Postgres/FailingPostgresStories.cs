@@ -47,6 +47,26 @@ public sealed class FailingPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
+    /// <summary>A new daemon wakes a main process that a switchover has halted, and must not take this for
+    /// one.</summary>
+    [Timed]
+    [Fact]
+    public async Task Primary_HangsAndItsDaemonRestarts_IsReplacedAndNoRowIsLost()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, "hang_timeout=3");
+        await shop.BeginAsync();
+        var hung = await shop.UntilWholeAsync();
+        await shop.UntilRowAsync();
+
+        await hung.KillAsync(Test);
+        await ShopCluster.RunAsync(hung, "signal STOP");
+        await hung.StartAsync(Test);
+
+        await shop.UntilRowAsync(notBy: hung);
+        await shop.UntilWholeAsync();
+        await shop.NoRowIsLostAsync();
+    }
+
     [Timed]
     [Fact]
     public async Task Primary_DiskWithSpoolAndDataHangs_IsReplacedAndNoRowIsLost()

@@ -163,6 +163,16 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <param name="server">The main process.</param>
     internal static void LetClientsIn(int server) => _ = Posix.Kill(server, SigCont);
 
+    /// <summary>Ends a <see cref="Halt"/> that an interrupted switchover has left. If other processes are stopped too,
+    /// drcm has not done that, and the server counts as hung. With only its main process awake, it would answer queries
+    /// and complete no commit.</summary>
+    /// <param name="server">The main process.</param>
+    internal static void EndLeftoverHalt(int server)
+    {
+        if (ProcessStat.Of(server)?.State != 'T' || !ProcessStat.All().Any(p => p.Parent == server && p.State == 'T'))
+            LetClientsIn(server);
+    }
+
     /// <summary>Stops without a checkpoint and without waiting for replicas. Returns when no process is left that could
     /// acknowledge a commit.</summary>
     public async Task StopAtOnceAsync()
