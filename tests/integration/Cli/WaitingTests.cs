@@ -241,6 +241,73 @@ public sealed class WaitingTests
         );
     }
 
+    /// <summary>A failure from before the command does not end the waiting while the move is still requested.</summary>
+    [Fact]
+    public async Task Move_StartFailsAndSlotGoesBack_ReturnsAtOnce()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Shown = Showing(Running);
+        var waiting = await Waiting.BeginAsync(served.Client, new ResourceMoveRequest(Web, "n3"), Test, new Hurry());
+        var failed = Running with { Failures = [new FailureLine("n3", 1)], MoveTarget = null };
+        SlotLine[] shown =
+        [
+            failed with
+            {
+                MoveTarget = "n3",
+            },
+            failed with
+            {
+                Phase = SlotPhase.Assigned,
+                Token = 64,
+            },
+            failed with
+            {
+                Token = 64,
+            },
+            failed,
+        ];
+        foreach (var slot in shown)
+            served.Source.Coming.Enqueue(Showing(slot));
+
+        Assert.Single(await waiting.MissedAsync(Index, Test));
+        Assert.Single(served.Source.Coming);
+    }
+
+    /// <summary>The forecast has no step, because the home node first needs a push.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Activate_FailbackIsHeld_WaitsForItOrWarns(bool returns)
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var away = Running with { MoveTarget = null };
+        served.Source.Shown = Showing(away);
+        served.Source.Forecast = served.Source.Forecast with { Steps = [] };
+        var waiting = await Waiting.BeginAsync(served.Client, new NodeActivateRequest("n1"), Test, new Hurry());
+        foreach (var status in Enumerable.Repeat(Showing(away), 30))
+            served.Source.Coming.Enqueue(status);
+        served.Source.Shown = Showing(returns ? away with { Owner = "n1", Token = 62 } : away);
+
+        Assert.Empty(await waiting.MissedAsync(Index, Test));
+        Assert.Equal($"Running on {(returns ? "n1" : "n2")}: {Web}.", waiting.Result());
+        Assert.Equal(
+            returns ? [] : [$"warning: {Web} has not returned to n1 yet; drcm why {Web} says what it waits for"],
+            waiting.Warnings()
+        );
+    }
+
+    [Fact]
+    public async Task Activate_SlotFailsBackOnlyByHand_IsNotWaitedFor()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Shown = Showing(Running with { MoveTarget = null, StaysAway = true });
+        served.Source.Forecast = served.Source.Forecast with { Steps = [] };
+        var waiting = await Waiting.BeginAsync(served.Client, new NodeActivateRequest("n1"), Test, new Hurry());
+
+        Assert.Empty(await waiting.MissedAsync(Index, Test));
+        Assert.Null(waiting.Result());
+    }
+
     /// <summary>The checkpoint of a large database takes minutes, and no slot changes meanwhile.</summary>
     [Fact]
     public async Task Move_PrimaryPreparesItsHandoverForLong_IsWaitedFor()

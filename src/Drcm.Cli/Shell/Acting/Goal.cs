@@ -14,6 +14,12 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     /// <summary>It may also stay stopped with one of these slots.</summary>
     public ImmutableArray<string> Excuses { get; init; } = [];
 
+    /// <summary>The operator has asked for this slot on <see cref="Node"/>.</summary>
+    public bool IsRequestedMove { get; init; }
+
+    /// <summary>A failback that has to wait for something, such as a push. The command succeeds without it.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>The goals of all slots that the command stops, starts or moves, or that it names.</summary>
     public static ImmutableArray<Goal> Of(ControlRequest request, ForecastAnswer forecast, ClusterStatus before)
     {
@@ -43,7 +49,7 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         {
             // The forecast may already know that the command cannot do what it says.
             if (request is ResourceMoveRequest { Target: { } node })
-                goals[slot.Slot] = new Goal(slot.Slot, node, 0);
+                goals[slot.Slot] = new Goal(slot.Slot, node, 0) { IsRequestedMove = true };
             else if (request is ClusterStopRequest)
                 goals[slot.Slot] = new Goal(slot.Slot, null, 0);
             else if (request is ResourceRestartRequest && goals.GetValueOrDefault(slot.Slot) is { Node: null })
@@ -52,6 +58,8 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         // A slot may go to another node than the forecast has, or come back. Where it runs is checked afterwards.
         if (request is NodeStandbyRequest)
             return [.. goals.Values.Select(g => g with { IsAnywhere = g.Node is not null })];
+        if (request is NodeActivateRequest { Node: { } home })
+            return [.. goals.Values, .. Failbacks(home, before).Where(g => !goals.ContainsKey(g.Slot))];
         if (request is not (ClusterStartRequest or ResourceStartRequest))
             return [.. goals.Values];
         // A start names no node, and that of a database is chosen only when its replicas have reported.
@@ -72,6 +80,10 @@ internal sealed record Goal(string Slot, string? Node, long Former)
                 || (now?.StoppedWith is { } stopped && Excuses.Contains(stopped))
         : Node is null ? now is null or { Owner: null }
         : now is { IsRunning: true } && now.Owner == Node && now.Token > Former;
+
+    /// <summary>The start has failed on the requested node, and the slot runs elsewhere again.</summary>
+    public bool HasGoneBack(SlotLine? now) =>
+        IsRequestedMove && now is { IsRunning: true } && now.Owner != Node && now.Failures.Any(f => f.Node == Node);
 
     /// <summary>A node starts or stops the slot, or may still have to release it.</summary>
     public static bool IsUnderWay(SlotLine? now) =>
@@ -107,6 +119,15 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         };
         return $"{Slot} {wanted}: {why}; drcm why {ShellWords.Quoted(Slot)} says more";
     }
+
+    /// <summary>The slots that return to their home node by themselves. A forecast leaves out those that wait for a
+    /// push or a check.</summary>
+    private static IEnumerable<Goal> Failbacks(string home, ClusterStatus before) =>
+        from slot in before.Slots
+        where slot.Home == home && !before.Cluster.InMaintenance
+        where slot is { IsRunning: true, IsAtHome: false, IsKeptAway: false, IsRetired: false, MaintainedWith: null }
+        where slot.MoveTarget is null
+        select new Goal(slot.Slot, home, 0) { IsOptional = true };
 
     /// <summary>What a start names has to run, even if the forecast finds no node for it. The start of the cluster
     /// leaves out what an operator has stopped separately.</summary>

@@ -110,9 +110,20 @@ internal sealed class Waiting
         return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 
+    /// <summary>What the operator could take for done, although it is not.</summary>
+    internal IEnumerable<string> Warnings() => [.. UncheckedNodes(), .. LateFailbacks()];
+
+    private IEnumerable<string> LateFailbacks() =>
+        from goal in _goals
+        join slot in _newest on goal.Slot equals slot.Slot
+        where goal.IsOptional && !goal.IsReached(slot)
+        group goal by slot.Group ?? Names.In(slot.Slot) into late
+        select $"warning: {late.Key} has not returned to {late.First().Node} yet; "
+            + $"drcm why {ShellWords.Quoted(late.Key)} says what it waits for";
+
     /// <summary>A node that is cut off keeps its database servers and what is not exclusive, and the operator is about
     /// to switch hosts off.</summary>
-    internal IEnumerable<string> Warnings() =>
+    private IEnumerable<string> UncheckedNodes() =>
         _nodes
             .Where(node => IsClusterStop && node is { Status: NodeStatus.Down, IsWitness: false })
             .Select(node =>
@@ -166,8 +177,15 @@ internal sealed class Waiting
             var isUnderWay = status.Cluster.HasQuorum && open.Any(o => Goal.IsUnderWay(o.Now));
             if (now != seen || isUnderWay)
                 (seen, since) = (now, _clock.GetTimestamp());
-            if (handovers is [] && _clock.GetElapsedTime(since) > Quiet)
-                return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status)), .. FailedPushes(status)];
+            var hasGoneBack =
+                status.Cluster.Applied >= index
+                && open.Any(o => o.Goal.HasGoneBack(o.Now))
+                && open.All(o => o.Now is { IsRunning: true, MoveTarget: null });
+            if (handovers is [] && (hasGoneBack || _clock.GetElapsedTime(since) > Quiet))
+            {
+                var required = open.Where(o => !o.Goal.IsOptional);
+                return [.. required.Select(o => o.Goal.WhyMissed(o.Now, status)), .. FailedPushes(status)];
+            }
             if (_clock.GetElapsedTime(since) > SwitchoverTimeout)
                 return [.. handovers];
             await Task.Delay(Pause, _clock, cancellationToken);
@@ -176,7 +194,7 @@ internal sealed class Waiting
 
     private IEnumerable<string> FailedPushes(ClusterStatus status) =>
         from copy in status.DirectoryCopies
-        where copy.HasMissedHandover && _goals.Any(goal => goal.Slot == copy.Slot)
+        where copy.HasMissedHandover && _goals.Any(goal => goal.Slot == copy.Slot && !goal.IsOptional)
         select $"the last push of {copy.Name} to {copy.Node} has failed, which cancels the command; drcm events tail "
             + "says why";
 
