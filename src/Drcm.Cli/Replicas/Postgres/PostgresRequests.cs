@@ -22,7 +22,8 @@ internal static class PostgresRequests
         CancellationToken cancellationToken
     ) => client.CommandAsync(new PostgresInitRequest(name), cancellationToken);
 
-    /// <summary>What a <see cref="PostgresCreateRequest"/> would do. The daemon asks the other nodes.</summary>
+    /// <summary>What <c>init --create</c> would do, which makes an empty database instead of using the node's data. The
+    /// daemon asks the other nodes.</summary>
     public static Task<PostgresPlan> PostgresCreationPlanAsync(
         this ControlClient client,
         string name,

@@ -3,7 +3,8 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Keeps a session on the local server open, because a takeover has no time for a new one.</summary>
+/// <summary>A superuser's session on the local server, opened at its first use and again when it breaks. The driver
+/// keeps one open, because a takeover has no time for a new one.</summary>
 internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
 {
     /// <summary>Turns off two session timeouts where they exist. Older versions would refuse a login that names

@@ -3,9 +3,9 @@ using Npgsql;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Detects that drcm is locked out: its role may not log in, or the database <c>postgres</c> allows no
-/// connections. Open sessions continue, and the change reaches all replicas. Once the primary is gone, nobody can undo
-/// it.</summary>
+/// <summary>Detects that drcm is locked out of its local server: the superuser that is named after the owner of the
+/// data may not log in, or the database <c>postgres</c> allows no connections. Open sessions continue, and the change
+/// reaches all replicas. Once the primary is gone, nobody can undo it.</summary>
 internal static class LockedLogin
 {
     private const string Where = "on the primary: until then, no replica can take over";

@@ -4,7 +4,7 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 
 /// <summary>Finds shared libraries that the catalog names and this host lacks. The catalog is replicated, and the files
 /// are not. A server starts without them, and then refuses sessions or functions. drcm checks replicas for them, so
-/// that the administrator learns of it before a failover.</summary>
+/// that the administrator learns of it before a failover, and any server that tries new settings.</summary>
 internal static class NeededLibraries
 {
     /// <summary>Lists the libraries that new sessions preload because of <c>ALTER DATABASE</c> or <c>ALTER

@@ -7,8 +7,9 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 /// <summary>PostgreSQL's queue for the WAL archive: <c>NAME.ready</c> in <c>archive_status</c> for each file that
 /// waits, and <c>NAME.done</c> afterwards.</summary>
 /// <remarks>PostgreSQL treats WAL that a replica receives as archived. So after a failover, <c>WalArchive</c> edits
-/// this queue to close the gap that the former primary has left. A mark is a primary's published archiving progress. A
-/// <c>WalEnd</c> here identifies a file by timeline and first position, which is 0 for a history file.</remarks>
+/// this queue to close the gap that the former primary has left. Restores and upgrades use the queue too. A mark is a
+/// primary's published archiving progress. A <c>WalEnd</c> here identifies a file by timeline and first position, which
+/// is 0 for a history file.</remarks>
 internal sealed class ArchiveQueue(DatabaseFiles files)
 {
     private const string Ready = ".ready";
