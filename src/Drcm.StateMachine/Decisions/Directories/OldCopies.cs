@@ -46,7 +46,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             // That cancels the move. The last owner then comes first, if it can run the resource.
             if (copy.HasMissedLastPush && (isWanted || MayGoBack(known, unit)))
                 return Obstacle($"the last push of {row.Name} to {node} has failed", $"{node} has a complete copy");
-            if (copy.IsOld && NewerThan(copy, known, unit) is { } newer)
+            if (copy.IsOld && NewerThan(node, known, unit) is { } newer)
             {
                 var lag =
                     copy.Claim == CopyClaim.Held
@@ -239,16 +239,25 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
 
     /// <summary>A node that is up with a newer copy. One that an operator takes out of service does not count,
     /// nor one with an old copy of another row, or each could keep the other from starting.</summary>
-    private NodeId? NewerThan(DirectoryCopy copy, DirectoryState known, Unit unit) =>
+    private NodeId? NewerThan(NodeId node, DirectoryState known, Unit unit) =>
         known
-            .Copies.Where(other => other.Value.IsNewerThan(copy) && !other.Value.IsBehind)
-            .Where(other => !Of(unit, other.Key).Any(pair => pair.Known.On(other.Key).IsOld))
+            .Copies.Where(other => other.Value.IsNewerThan(known.On(node)))
+            .Where(other =>
+                (!other.Value.IsBehind && !Of(unit, other.Key).Any(pair => pair.Known.On(other.Key).IsOld))
+                || IsBetterPrimary(unit, other.Key, node)
+            )
             .Where(other =>
                 state.Nodes.GetValueOrDefault(other.Key)
                     is { Status: NodeStatus.Up, Standby: StandbyKind.None or StandbyKind.Trouble }
             )
             .Select(other => (NodeId?)other.Key)
             .FirstOrDefault();
+
+    /// <summary>Placement prefers the newer of two old copies, but a database chooses its node by its own rows. It then
+    /// has to switch over before the rest of its unit starts.</summary>
+    private bool IsBetterPrimary(Unit unit, NodeId other, NodeId node) =>
+        unit.Members.Any(member => member.Resource is DatabaseDefinition row && !row.RemoteNodes.Contains(other))
+        && (LagOf(unit, other)?.Newer ?? 0) < LagOf(unit, node)?.Newer;
 
     private IEnumerable<(ReplicatedFiles Row, DirectoryState Known)> Of(Unit unit, NodeId node) =>
         All.Where(pair => pair.Row.IsFor(node) && pair.Row.Members.Contains(unit.Members[0].Id));

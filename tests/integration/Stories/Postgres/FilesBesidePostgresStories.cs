@@ -94,6 +94,33 @@ public sealed class FilesBesidePostgresStories
         );
     }
 
+    [Timed]
+    [Fact]
+    public async Task PowerCut_BothCopiesAreBehind_TheGroupStartsOnTheNewerOne()
+    {
+        Assert.SkipWhen(SyncHost.WhyUnavailable is not null, SyncHost.WhyUnavailable ?? "");
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story, disks: Mount);
+        await shop.BeginAsync();
+        await ReplicateAsync(shop, timing: ClusterTiming.Story);
+        foreach (var behind in (int[])[2, 3])
+        {
+            await ShopCluster.RunAsync(shop[behind], $"mount -o remount,ro {Www}");
+            await ShopCluster.RunAsync(shop[1], $"echo {behind} >{Www}/b{behind}; ! drcm sync run www");
+            await shop.UntilAsync("the copy is behind", s =>
+                s.DirectoryCopies.Any(copy => copy.Node == shop[behind].Name && copy.IsBehind)
+            );
+        }
+        await shop.UntilWholeAsync();
+
+        await shop[1].Host.PowerOffAsync(Test);
+
+        await shop.UntilAsync("the group has left node1", s =>
+            s.Slots.All(l => l is { IsRunning: true, Owner: not "node1" })
+        );
+        var events = await ClusterOfHosts.EventsAsync(shop[3], Test);
+        Assert.Equal(["node1", "node3"], events.Where(e => e.Event == "slot.assigned").Select(e => e.Node).Distinct());
+    }
+
     private static Task UntilThePrimaryHasStoppedAsync(ShopCluster shop) =>
         shop.Hosts.UntilAsync(
             "the primary has stopped",
@@ -113,14 +140,19 @@ public sealed class FilesBesidePostgresStories
             await ShopCluster.RunAsync(daemon, $"mount -o remount,{mode} {Www}");
     }
 
-    private static async Task ReplicateAsync(ShopCluster shop, string options = "", string members = "")
+    private static async Task ReplicateAsync(
+        ShopCluster shop,
+        string options = "",
+        string members = "",
+        ClusterTiming? timing = null
+    )
     {
         await SyncHost.MakeKeysAsync(shop[1].Host, Test);
         foreach (var daemon in shop.Hosts.Daemons)
             await SyncHost.ReadyAsync(daemon.Host, shop[1].Host, Test);
         await ShopCluster.RunAsync(shop[1], $"echo 1 >{Www}/a");
         var row = $"[CM_REPLICATION]\nwww, group:shop, {Www}, mirror, every=3600, key={SyncHost.Key}\n";
-        var text = ShopCluster.Configuration(ClusterTiming.Calm, $"sync=available{options}") + row;
+        var text = ShopCluster.Configuration(timing ?? ClusterTiming.Calm, $"sync=available{options}") + row;
         text = text.Replace("postgres:shop, ip:shop", $"postgres:shop, ip:shop{members}", StringComparison.Ordinal);
         await ShopCluster.CommandAsync(shop[1], new ConfigApplyRequest(text));
         await shop.Hosts.UntilAsync(

@@ -100,6 +100,27 @@ public sealed class UngroupedCopyTests
         Assert.Equal(isStale, why is not null);
     }
 
+    /// <summary>Without a database, placement prefers the newer copy, and falls back on the other one.</summary>
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("ip:web, with=postgres:shop", true)]
+    [InlineData("ip:web, with=postgres:shop\npostgres:shop, remote=c", false)]
+    public void WhyStale_BothCopiesAreBehind_PrimaryLeavesTheOlderOne(string options, bool isStale)
+    {
+        const string Rows = "[CM_REPLICATION]\nwww, ip:web, /www, mirror\n[CM_POSTGRES]\nshop, 17/main, nodes=a b c";
+        var state = State(SlotPhase.Free, $"{Rows}\n[CM_OPTIONS]\n{options}");
+        state = state with
+        {
+            Slots = state.Slots.SetItem(Address, new SlotState { Id = Address, Phase = SlotPhase.Free }),
+            Nodes = state.Nodes.SetItem(B, state.Nodes[B] with { Status = NodeStatus.Down }),
+            Directories = state.Directories.Add("www", Known("www", Behind, Behind with { BehindAt = new(9) })),
+        };
+        var copies = new OldCopies(state, LeaderView.Blind);
+
+        Assert.Equal(isStale, copies.WhyStale(A, TopologyOf(state, Address), state.Slots[Address]) is not null);
+        Assert.Null(copies.WhyStale(C, TopologyOf(state, Address), state.Slots[Address]));
+    }
+
     private static bool IsHeld(ClusterState state, SlotId id) =>
         new OldCopies(state, LeaderView.Blind).HoldsFailback(
             Running.With(state, TopologyOf(state, id), state.Slots[id])
