@@ -73,11 +73,11 @@ internal sealed class IncidentTable
             _ => 0,
         };
 
-    /// <summary>After a pause, an operator has given another command, and what stops first belongs to what
-    /// follows.</summary>
+    /// <summary>After a pause, an operator has given another command, or a primary has a fault of its own. What stops
+    /// first belongs to what follows.</summary>
     private bool Fits(List<OutageLine> incident, OutageLine next)
     {
-        var pause = next.Cause is "operator" or "stopped" ? TimeSpan.Zero : PauseMax;
+        var pause = next.Cause is "operator" or "primary" or "stopped" ? TimeSpan.Zero : PauseMax;
         return incident.Exists(o => !(next.From - o.Until > (o.Why == next.Why ? PauseMax : pause)))
             && (Effect(next) > 0 || incident.Find(o => Effect(o) == 0) is not { } lead || lead.Cause == next.Cause)
             && incident.Exists(o => AreLinked(o, next));

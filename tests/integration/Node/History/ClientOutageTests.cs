@@ -373,6 +373,18 @@ public sealed class ClientOutageTests : IDisposable
         Assert.Matches(@"WHY\n.* group:shop.*: Operator\n.* service:mail@n1: Restart\n$", Print("--outages"));
     }
 
+    [Fact]
+    public void Report_PrimaryFailsJustAfterAMove_IsAnIncidentOfItsOwn()
+    {
+        _log.Revoke(100, CauseCode.Operator, Mail);
+        _log.Stop(100, Mail);
+        _log.Start(100.2, Mail, "n2");
+        _log.Revoke(100.7, CauseCode.Primary, Mail);
+        _file.Project(_log.Entries);
+
+        Assert.Matches(@"WHY\n.* service:mail@n1: Primary\n.* service:mail@n1: Operator\n$", Print("--outages"));
+    }
+
     [Theory]
     [InlineData(CauseCode.Standby, false)]
     [InlineData(CauseCode.Failures, true)]
