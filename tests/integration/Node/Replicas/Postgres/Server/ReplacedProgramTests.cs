@@ -26,7 +26,8 @@ public sealed class ReplacedProgramTests
         Assert.Contains("libpqwalreceiver", log, StringComparison.Ordinal);
     }
 
-    /// <summary>PostgreSQL finds its libraries and shared files relative to the real path of its program.</summary>
+    /// <summary>Debian's PostgreSQL finds its libraries and shared files relative to the real path of its program.
+    /// Other builds have fixed paths, so <c>pg_ctl</c> also names the folder of the libraries.</summary>
     /// <returns>Replaces the program by a link to the original, and takes the libraries away from the copy.</returns>
     private static async Task<Action> RunFromACopyAsync(DatabaseTrio trio, NodeId node)
     {
@@ -37,11 +38,20 @@ public sealed class ReplacedProgramTests
         foreach (var program in Directory.GetFiles($"{original}/bin"))
         {
             var name = Path.GetFileName(program);
-            if (name is "postgres" or "pg_ctl")
+            if (name is "postgres")
                 File.Copy(program, $"{copy}/bin/{name}");
-            else
+            else if (name is not "pg_ctl")
                 File.CreateSymbolicLink($"{copy}/bin/{name}", program);
         }
+        await File.WriteAllTextAsync(
+            $"{copy}/bin/pg_ctl",
+            $"""
+            #!/bin/sh
+            exec {original}/bin/pg_ctl -p {copy}/bin/postgres -o '-c dynamic_library_path={copy}/lib' "$@"
+            """,
+            TestContext.Current.CancellationToken
+        );
+        File.SetUnixFileMode($"{copy}/bin/pg_ctl", File.GetUnixFileMode($"{copy}/bin/postgres"));
         Directory.CreateSymbolicLink($"{copy}/lib", $"{original}/lib");
         Directory.CreateSymbolicLink($"{copy}/share", $"{original}/share");
         if (original.StartsWith("/usr/lib/", StringComparison.Ordinal))
