@@ -104,8 +104,8 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
             : node.Standby == StandbyKind.Shutdown || heard is { Report.IsLeaving: true } ? "is shutting down"
             : node.IsReplaced ? "has a new spool"
             : !reports.IsEmpty && heard is not { IsFresh: true } ? "is silent"
-            : heard?.Report is { Trouble.Length: > 0 } or { Flushes.Pace: >= DiskPace.Stalled }
-                ? "has trouble of its own"
+            : heard?.Report is { Trouble.Length: > 0 } ? "has trouble of its own"
+            : heard?.Report is { Flushes.Pace: >= DiskPace.Stalled } ? "waits for its disk"
             : null;
     }
 
