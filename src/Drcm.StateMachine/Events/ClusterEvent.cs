@@ -405,6 +405,10 @@ public enum PushSource
 
     /// <summary>The list names no directory for both nodes any more, so the log forgets it.</summary>
     Unlisted = 3,
+
+    /// <summary>Before its start, the owner has found an empty directory in the place of its copy. Nothing was
+    /// pushed.</summary>
+    Replaced = 4,
 }
 
 /// <summary>Every configured node knows the features of the level: they are available from here on, and releases that

@@ -46,10 +46,14 @@ internal sealed class CopyRecords(string folder, string runDir)
 
     public ICollection<LocalCopy> All(CopyName name) => Read(name).Values;
 
+    /// <summary>The copies of a list, or the one in the present directory of a row.</summary>
+    public IEnumerable<LocalCopy> Of(ReplicatedFiles files) =>
+        All(CopyName.Of(files)).Where(copy => (files.Row?.Directory ?? copy.Directory) == copy.Directory);
+
     /// <summary>The oldest stamp among the directories of the newest push; null: there was none.</summary>
     public CopyReport? ReportOf(ReplicatedFiles files)
     {
-        var copies = All(CopyName.Of(files)).Where(copy => (files.Row?.Directory ?? copy.Directory) == copy.Directory);
+        var copies = Of(files);
         var stamps = copies.Select(copy => copy.Record.Stamp).OrderByDescending(s => s.Token).ThenBy(s => s.Through);
         return stamps.FirstOrDefault() is { Through: > 0 } stamp
             ? new(

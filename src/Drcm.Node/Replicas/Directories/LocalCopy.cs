@@ -62,6 +62,12 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
         }
     }
 
+    /// <summary>Whether the directory is missing, or has no files.</summary>
+    public bool IsEmpty() => !System.IO.Directory.Exists(directory) || DirectoryInspector.HasNoFiles(directory);
+
+    /// <summary>Whether the directory that the record describes is no longer at this path.</summary>
+    public bool IsReplaced() => Record.Place.Length > 0 && !DirectoryInspector.IsRootOf(Record.Place, directory);
+
     /// <summary>Ends the line if the directory is empty, so that the next push keeps what it replaces.</summary>
     public void Look() =>
         ChangeLine(line =>
@@ -137,7 +143,7 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
         }
     }
 
-    /// <summary>For a push of a release that leaves no record.</summary>
+    /// <summary>For a directory that was replaced, or a push of a release that leaves no record.</summary>
     /// <exception cref="IOException">The record is still on disk.</exception>
     public void Forget()
     {

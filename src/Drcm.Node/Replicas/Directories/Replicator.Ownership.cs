@@ -41,6 +41,13 @@ internal sealed partial class Replicator
             {
                 if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken))
                     return $"a push of {files.Name} to this node does not end";
+                // A directory on a file system of cm.cfg is empty until that has started.
+                if (
+                    !state.Definition!.Resources.OfType<FilesystemDefinition>().Any(disk => MayBeOn(disk, files.Row))
+                    && await _replaced.WhyNotStartAsync(state, files, gone => Links.Report(gone, cancellationToken))
+                        is { } why
+                )
+                    return why;
                 foreach (var copy in _history.Records.All(name))
                     copy.Starting(TimeProvider.System.GetUtcNow().UtcTicks);
                 // A list gets its token when all its resources run.

@@ -51,6 +51,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     private readonly NodeId _self;
     private readonly CopyHistory _history;
     private readonly PushGates _gates;
+    private readonly ReplacedCopies _replaced;
     private readonly ILogger _logger;
     private readonly ConcurrentDictionary<string, bool> _editedRows = new(StringComparer.Ordinal);
     private readonly List<Task> _started = [];
@@ -67,6 +68,7 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         (_self, _history, _gates, _time, _logger) = (self, copies, gates, time, logger);
         _meter = new PushMeter(Results);
+        _replaced = new ReplacedCopies(self, copies.Records, time);
         _leaseTimer = time.CreateTimer(
             _ => EndPushesWithLease(),
             null,

@@ -27,7 +27,9 @@ internal static class ReportPushCommand
             {
                 Source = isKnown ? command.Source : default,
             },
-            $"{command.From} could not push {command.Name} to {command.To}: {detail}"
+            command.Source == PushSource.Replaced
+                ? $"{command.From} no longer has its copy of {command.Name}: {detail}"
+                : $"{command.From} could not push {command.Name} to {command.To}: {detail}"
         );
         var hasMissed = command.IsLast && CopyOf(plan.State, command)?.HasMissedLastPush == true;
         if ((hasMissed || isBeforeMove) && IsStranded(plan.State, command))

@@ -63,6 +63,8 @@ internal static class DirectoryRecords
 
         public DirectoryState? After(DirectoryState? known, ClusterEvent e)
         {
+            if (e is SyncFailed { Source: PushSource.Replaced } gone && gone.Name == files.Name)
+                return known?.With(gone.From, DirectoryCopy.None with { HasBooted = known.On(gone.From).HasBooted });
             var isPush = (e as SyncFinished)?.Name == files.Name || (e as SyncFailed)?.Name == files.Name;
             var isNewOwner = known?.Token != Slot.Token && (Slot.Phase == SlotPhase.Started || isPush);
             if (Slot.Owner is { } owner && isNewOwner && files.IsFor(owner))
@@ -170,7 +172,7 @@ internal static class DirectoryRecords
                 PushSource.Empty => copy.Claim != CopyClaim.None
                     ? copy
                     : new(Slot.Token, HasAll: false) { IsAccepted = copy.IsAccepted },
-                PushSource.Unusable or PushSource.Unlisted => copy,
+                PushSource.Unusable or PushSource.Unlisted or PushSource.Replaced => copy,
                 PushSource.Usable when Slot.Phase == SlotPhase.Revoked && !copy.IsBehind => copy with
                 {
                     HasMissedLastPush = true,

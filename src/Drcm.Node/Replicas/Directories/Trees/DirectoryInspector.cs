@@ -35,6 +35,10 @@ internal static partial class DirectoryInspector
         );
     }
 
+    /// <summary>Whether the directory is the one whose facts had that <see cref="DirectoryFacts.Place"/>.</summary>
+    public static bool IsRootOf(string place, string directory) =>
+        FileFacts.Of(directory) is { } now && place.StartsWith($"{now.Inode} {now.Birth} ", StringComparison.Ordinal);
+
     /// <summary>After a repair of the file system, all that is left may be in <c>lost+found</c>.</summary>
     public static bool HasNoFiles(string directory) =>
         Directory.EnumerateFileSystemEntries(directory).All(entry => Path.GetFileName(entry) == "lost+found");

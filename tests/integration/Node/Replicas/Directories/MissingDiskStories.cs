@@ -1,0 +1,61 @@
+using Drcm.Integration.Tests.Stories.Clusters;
+using Xunit;
+
+namespace Drcm.Integration.Tests.Node.Replicas.Directories;
+
+/// <summary>The disk of a replicated directory is gone when its resource is about to start.</summary>
+[Calm]
+public sealed class MissingDiskStories
+{
+    private const string Disk = "/var/disk1";
+    private const string Www = $"{Disk}/www";
+
+    [Theory]
+    [InlineData($"umount {Www}")]
+    [InlineData($"umount {Www} {Disk}")]
+    public async Task Start_LastOwnerLacksItsDisk_TheOtherCopyServes(string loss)
+    {
+        await using var cluster = await StoppedAsync();
+
+        await cluster.OnAsync(1, $"{loss}; drcm resource start ip:front");
+
+        await cluster.UntilOwnerAsync(2);
+        await cluster.UntilEventAsync("sync.failed", $"node1 no longer has its copy of www: {Www} is missing or empty");
+        Assert.Equal("1", await cluster.OnAsync(2, $"cat {Www}/a"));
+    }
+
+    /// <summary>As a spool on tmpfs after a boot.</summary>
+    [Fact]
+    public async Task Start_NoNodeHasFilesAnyMore_TheResourceRuns()
+    {
+        await using var cluster = await StoppedAsync();
+
+        await cluster.OnAsync(2, $"umount {Www}");
+        await cluster.OnAsync(1, $"umount {Www}; drcm resource start ip:front");
+
+        await cluster.UntilEventAsync("sync.failed", "node2 no longer has its copy of www");
+        await cluster.UntilOwnerAsync(2);
+    }
+
+    [Fact]
+    public async Task Start_DirectoryWasEmptiedInPlace_StaysOnItsNode()
+    {
+        await using var cluster = await StoppedAsync();
+
+        await cluster.OnAsync(1, $"rm {Www}/a; drcm resource start ip:front --wait");
+
+        Assert.Contains("10.88.0.101", await cluster.OnAsync(1, "ip -o address"), StringComparison.Ordinal);
+    }
+
+    private static async Task<SyncCluster> StoppedAsync()
+    {
+        const string Mount = $"mkdir {Disk}; mount -t tmpfs disk {Disk}; mkdir {Www}; mount -t tmpfs www {Www}";
+        var cluster = await SyncCluster.StartAsync($"www, ip:front, {Www}, mirror", $"{Mount}; echo 1 >{Www}/a", Mount);
+        await cluster.Hosts.ReadyAsync(async () =>
+        {
+            await cluster.UntilPushedAsync(1);
+            await cluster.OnAsync(1, "drcm resource stop ip:front --wait");
+        });
+        return cluster;
+    }
+}
