@@ -132,6 +132,9 @@ try() {
     typed 1 'drcm status; drcm why ip:db; drcm simulate --each' '' 0123
     typed 1 "drcm node standby n$owner" 'change the role first' 1
     typed 1 "drcm resource move ip:db n$((owner % 3 + 1))" 'change the role first' 1
+    if [[ $program = redis ]]; then
+        typed "$owner" "systemctl stop redis-sentinel && $passes && systemctl start redis-sentinel"
+    fi
 
     change switchover "switch_$program"
     change 'power cut' "$hosts" crash
