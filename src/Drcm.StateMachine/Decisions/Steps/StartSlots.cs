@@ -23,9 +23,10 @@ internal static class StartSlots
             return;
         var retired = plan.State.NotAtRest.Where(s => s.IsRetired).Select(s => s.Id).ToArray();
         var slots = plan.State.NotAtRest.AsEnumerable();
-        // The leader's own slots are stopped by its successor, so those of the new home nodes wait as well.
+        // The leader's own slots are stopped by its successor, so what takes their place waits as well: the slot of a
+        // new home node, or a row that has moved to another section.
         if (Membership.IsLeaderLeaving(plan.State, view))
-            slots = slots.Where(s => !retired.Any(r => r.Resource == s.Id.Resource && IsOnLeader(r)));
+            slots = slots.Where(s => !retired.Any(r => r.Resource.Nickname == s.Id.Resource.Nickname && IsOnLeader(r)));
         bool IsOnLeader(SlotId id) => plan.State.Slots[id].Owner == view.Self;
 
         // An address may use a file system that gets its node later in the same pass. The second pass puts the address
