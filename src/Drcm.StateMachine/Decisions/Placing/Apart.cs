@@ -1,4 +1,5 @@
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
@@ -28,6 +29,16 @@ public static class Apart
         && Beside(state, slot.Id, owner) is null
             ? Beside(state, slot.Id, slot.Id.Home)
             : null;
+
+    /// <summary>A resource that the slot avoids, and that is about to start on the slot's home node, as after the end of
+    /// its lease; null: there is none. A failback would only interrupt the slot.</summary>
+    internal static ResourceId? DueAtHome(ClusterState state, SlotId slot) =>
+        (
+            from other in Topology.Of(state.Definition!).Apart.GetValueOrDefault(slot, [])
+            let id = new SlotId(other, slot.Home)
+            where state.Slots.GetValueOrDefault(id)?.Phase == SlotPhase.Free && Stops.By(state, id) is null
+            select (ResourceId?)other
+        ).FirstOrDefault();
 
     /// <summary>A resource that the slot avoids has no node yet, so the slot gets its node after that
     /// resource.</summary>

@@ -60,6 +60,8 @@ internal sealed record FailbackVerdict(
         }
         if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other)
             return new FailbackVerdict(null, Apart: other);
+        if (Placing.Apart.DueAtHome(state, first.Id) is { } due)
+            return new FailbackVerdict(Cause: null, Awaited: $"{due}, which it avoids, has another node than {home}");
         if (board.Replicas.HoldsFailback(running) is { } held)
             return held;
         if (Readiness.Lack(state, home, running.Unit) is { } lack)
