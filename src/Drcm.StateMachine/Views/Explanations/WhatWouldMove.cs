@@ -160,8 +160,14 @@ internal sealed class WhatWouldMove(
     /// <summary>The node that runs the slot after the death of its owner; null: none, with the reason.</summary>
     private (NodeId? Heir, string Why) AfterLoss()
     {
-        // During a maintenance, the forecast is for the time after its end.
-        var placed = state with { InMaintenance = false, Maintained = state.Maintained.Clear() };
+        // During the slot's own maintenance, the forecast is for the time after its end.
+        var placed = Maintenance.Covers(state, slot.Id)
+            ? state with
+            {
+                InMaintenance = false,
+                Maintained = state.Maintained.Clear(),
+            }
+            : state;
         var result = new Forecast(placed, view, RunTimes.None).After(new WhatIf.NodeLost(slot.Owner!.Value));
         if (!result.HasQuorum)
             return (null, "the cluster would have no quorum");
