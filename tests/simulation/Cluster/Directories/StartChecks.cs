@@ -27,6 +27,7 @@ internal sealed class StartChecks(World world, WorldDirectory directory)
             && (!directory.IsList || state.Directories.ContainsKey(directory.Name))
             && _last is { } last
             && world.Hosts[last.Node].Identity == last.Spool
+            && !HasOnlyFailed(state, slot, last.Node)
             && directory.Of(owner).Through < directory.Of(last.Node).Through;
         // In a new generation, the other node is up only in the log.
         if (isOld)
@@ -38,6 +39,10 @@ internal sealed class StartChecks(World world, WorldDirectory directory)
             _last = (owner, state.Nodes[owner].Identity, hasRun);
         (_token, _generation) = (slot.Token, generation);
     }
+
+    /// <summary>A start that fails may write, but drcm does not count its node as the last owner.</summary>
+    private bool HasOnlyFailed(ClusterState state, SlotState slot, NodeId node) =>
+        slot.Failures.ContainsKey(node) && state.Directories.GetValueOrDefault(directory.Name)?.Writer != node;
 
     private void CheckOld(ClusterState state, SlotState slot, NodeId last, bool mayBeFit)
     {

@@ -98,8 +98,9 @@ internal static class LossTrial
         }
     }
 
-    /// <summary>Which replica has the newest rows is chance, so a database may run on another one. Without a quorum,
-    /// a primary runs as long as its replicas confirm.</summary>
+    /// <summary>Which replica has the newest rows is chance, so a database may run on another one. The same
+    /// holds for the current copies of a directory. Without a quorum, a primary runs as long as its replicas
+    /// confirm.</summary>
     private static void CompareForecast(World world, ClusterStatus status, ForecastResult forecast)
     {
         var checks = world.Statements!;
@@ -124,7 +125,7 @@ internal static class LossTrial
             if (isDown && status.Nodes.Any(n => n.Status == NodeStatus.Down && checks.Facts.Serves(new(n.Name), id)))
                 continue;
             var isTrue =
-                isDown || !status.Databases.IsEmpty
+                isDown || !status.Databases.IsEmpty || status.DirectoryCopies.Count(copy => !copy.IsBehind) > 2
                     ? checks.Facts.IsServed(id) != isDown
                     : checks.Facts.Serves(after!.Value, id);
             checks.Expect(isTrue, "forecast", status, isDown ? $"{slot} runs" : $"{slot} does not run on {after}");
