@@ -34,6 +34,9 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
             + "and is not the directory that had the files; mount its disk";
         if (copies.Exists(copy => copy.IsReplaced()))
         {
+            // The log has to remember changes that exist only on the missing disk.
+            if (known.On(self).Claim == CopyClaim.Held)
+                return why;
             var gone = new ReportPush(files.Name, slot.Id, slot.Token, self, self, IsComplete: false, why);
             if (!await report(gone with { Source = PushSource.Replaced }))
                 return why;

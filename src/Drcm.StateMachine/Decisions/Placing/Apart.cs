@@ -30,8 +30,8 @@ public static class Apart
             ? Beside(state, slot.Id, slot.Id.Home)
             : null;
 
-    /// <summary>A resource that the slot avoids, and that is about to start on the slot's home node, as after the end of
-    /// its lease; null: there is none. A failback would only interrupt the slot.</summary>
+    /// <summary>A resource that the slot avoids, and that is about to start on the slot's home node, as after a lost
+    /// lease; null: there is none. A failback would only interrupt the slot.</summary>
     internal static ResourceId? DueAtHome(ClusterState state, SlotId slot) =>
         (
             from other in Topology.Of(state.Definition!).Apart.GetValueOrDefault(slot, [])

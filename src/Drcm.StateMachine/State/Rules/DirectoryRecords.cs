@@ -64,7 +64,7 @@ internal static class DirectoryRecords
         public DirectoryState? After(DirectoryState? known, ClusterEvent e)
         {
             if (e is SyncFailed { Source: PushSource.Replaced } gone && gone.Name == files.Name)
-                return known?.With(gone.From, DirectoryCopy.None with { HasBooted = known.On(gone.From).HasBooted });
+                return known is null ? null : Without(known, gone.From);
             var isPush = (e as SyncFinished)?.Name == files.Name || (e as SyncFailed)?.Name == files.Name;
             var isNewOwner = known?.Token != Slot.Token && (Slot.Phase == SlotPhase.Started || isPush);
             if (Slot.Owner is { } owner && isNewOwner && files.IsFor(owner))
@@ -118,6 +118,21 @@ internal static class DirectoryRecords
                 : null;
 
         private static bool IsHeld(SlotState slot) => slot.IsPlaced || slot.Phase == SlotPhase.Revoked;
+
+        /// <summary>If the writer has lost its copy, the newest other one takes its place. So a start without those
+        /// files is announced like any start on an old copy.</summary>
+        private static DirectoryState Without(DirectoryState known, NodeId node)
+        {
+            known = known.With(node, DirectoryCopy.None with { HasBooted = known.On(node).HasBooted });
+            var newest = known.Copies.Keys.Aggregate(node, (a, b) => known.On(b).IsNewerThan(known.On(a)) ? b : a);
+            return known.Writer == node && newest != node
+                ? known with
+                {
+                    Writer = newest,
+                    Unsent = known.IsCompleteOn(newest) ? known.Unsent : node,
+                }
+                : known;
+        }
 
         /// <summary>After an upgrade, copies count as current until the owner has reported them.</summary>
         private DirectoryState First(NodeId owner) =>

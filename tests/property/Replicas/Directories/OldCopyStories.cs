@@ -110,6 +110,29 @@ public sealed class OldCopyStories
     [Theory]
     [InlineData(3)]
     [InlineData(6)]
+    public void Start_OnTheEmptyDirectoryOfTheLastOwner_HoldsAndNamesTheOtherCopy(int seed)
+    {
+        var world = After(seed, "+3000 wait n1 - 1");
+        world.Hosts[N2].PowerOff(TimeSpan.FromHours(1));
+        world.RunFor(TimeSpan.FromSeconds(3));
+        var (state, slot) = (world.Truth, DirectoryCluster.Slot);
+        var (name, run) = (world.Directory!.Name, state.Nodes[N1].Incarnation);
+        Apply(new ResourceStopped(slot, state.Slots[slot].Token, run));
+        Apply(new SlotAssigned(slot, N1));
+
+        Apply(new SyncFailed(name, slot, state.Slots[slot].Token, N1, N1, "") { Source = PushSource.Replaced });
+        Apply(new ResourceStarted(slot, state.Slots[slot].Token, run));
+
+        var known = state.Directories[name];
+        Assert.Equal((N1, N2, CopyClaim.Held), (known.Writer, known.Unsent, known.On(N2).Claim));
+
+        void Apply(ClusterEvent e) =>
+            state = Transition.Apply(state, new(state.Version.Value + 1), new(default, "node:n1", [new(e, "")])).State;
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
     public void Start_LastOwnerBootsLater_WaitsForIt(int seed)
     {
         var world = AfterBothWereOff(lastOwnerMs: 60000, seed);

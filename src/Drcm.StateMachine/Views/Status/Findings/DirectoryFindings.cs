@@ -30,7 +30,9 @@ internal static class DirectoryFindings
                         : HealthLevel.Degraded,
                     "copy-taken-over",
                     [copy.Node, copy.Slot],
-                    Lack(copy, status.At),
+                    isHeld && copy.Through is null
+                        ? $"{copy.Node} serves {copy.Name} without files that {copy.LacksChangesOf} has"
+                        : Lack(copy, status.At),
                     isHeld ? "" : $"the next push to {copy.LacksChangesOf} sets them aside there"
                 )
             );
