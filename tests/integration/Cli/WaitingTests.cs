@@ -273,6 +273,26 @@ public sealed class WaitingTests
         Assert.Single(served.Source.Coming);
     }
 
+    [Fact]
+    public async Task Move_AnotherMemberFailsAndTheGroupGoesBack_ReturnsAtOnce()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var address = Running with { MoveTarget = null, Failures = [] };
+        var service = address with { Slot = "service:web@n1", Kind = "service", Failures = [new("n3", 1)] };
+        var status = Showing(address) with { Slots = [address, service] };
+        served.Source.Shown = status;
+        served.Source.Forecast = served.Source.Forecast with
+        {
+            Steps = [Start with { Slot = service.Slot, Node = "n3" }],
+        };
+        var waiting = await Waiting.BeginAsync(served.Client, new ResourceMoveRequest(Web, "n3"), Test, new Hurry());
+        served.Source.Coming.Enqueue(status);
+        served.Source.Coming.Enqueue(status);
+
+        Assert.Equal(2, (await waiting.MissedAsync(Index, Test)).Length);
+        Assert.Single(served.Source.Coming);
+    }
+
     /// <summary>The forecast has no step, because the home node first needs a push.</summary>
     [Theory]
     [InlineData(true)]

@@ -81,9 +81,12 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         : Node is null ? now is null or { Owner: null }
         : now is { IsRunning: true } && now.Owner == Node && now.Token > Former;
 
-    /// <summary>The start has failed on the requested node, and the slot runs elsewhere again.</summary>
-    public bool HasGoneBack(SlotLine? now) =>
-        IsRequestedMove && now is { IsRunning: true } && now.Owner != Node && now.Failures.Any(f => f.Node == Node);
+    /// <summary>Whether a requested move is over, because a start has failed, and all runs elsewhere again.</summary>
+    /// <param name="open">The goals that are not reached.</param>
+    public static bool HaveGoneBack((Goal Goal, SlotLine? Now)[] open) =>
+        open.Any(o => o.Goal.IsRequestedMove)
+        && open.All(o => o.Now is { IsRunning: true, MoveTarget: null })
+        && open.Any(o => o.Now!.Failures.Any(f => f.Node == o.Goal.Node));
 
     /// <summary>A node starts or stops the slot, or may still have to release it.</summary>
     public static bool IsUnderWay(SlotLine? now) =>

@@ -177,10 +177,7 @@ internal sealed class Waiting
             var isUnderWay = status.Cluster.HasQuorum && open.Any(o => Goal.IsUnderWay(o.Now));
             if (now != seen || isUnderWay)
                 (seen, since) = (now, _clock.GetTimestamp());
-            var hasGoneBack =
-                status.Cluster.Applied >= index
-                && open.Any(o => o.Goal.HasGoneBack(o.Now))
-                && open.All(o => o.Now is { IsRunning: true, MoveTarget: null });
+            var hasGoneBack = status.Cluster.Applied >= index && Goal.HaveGoneBack(open);
             if (handovers is [] && (hasGoneBack || _clock.GetElapsedTime(since) > Quiet))
             {
                 var required = open.Where(o => !o.Goal.IsOptional);
