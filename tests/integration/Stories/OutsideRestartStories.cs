@@ -45,8 +45,17 @@ public sealed class OutsideRestartStories
 
         await cluster.UntilEventAsync(other, "it runs again", e => e.Event == "resource.restarted", Test);
         var audit = $"DOTNET_ROOT={HostDaemon.DotnetRoot} {TestPrograms.Cli} audit --outages --json --since 1h";
-        var report = JsonNode.Parse((await other.Host.RunAsync(["sh", "-c", audit], Test)).Output)!;
-        var outage = Assert.Single(report["outages"]!.AsArray())!;
+        JsonArray outages = [];
+        await cluster.UntilAsync(
+            "the history has the outage",
+            async _ =>
+            {
+                var report = JsonNode.Parse((await other.Host.RunAsync(["sh", "-c", audit], Test)).Output)!;
+                return (outages = report["outages"]!.AsArray()).Count > 0;
+            },
+            Test
+        );
+        var outage = Assert.Single(outages)!;
         Assert.Equal(("repair", "node1"), ((string?)outage["cause"], (string?)outage["owner"]));
         Assert.True((double)outage["seconds"]! >= 0.3, $"{outage}");
         Assert.DoesNotContain(await ClusterOfHosts.EventsAsync(other, Test), e => e.Event == "resource.failed");

@@ -62,6 +62,15 @@ public sealed class UpdatedPostgresStories
 
         await shop.UntilAsync("it has failed over", s => s.Databases[0].LastFailover?.To is not null);
         var other = await shop.UntilWholeAsync();
+        await shop.Hosts.UntilAsync(
+            "the history has the crash",
+            async _ =>
+                (await ShopCluster.RunAsync(other, "drcm audit --outages --json --since 1h")).Contains(
+                    "signal 9",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
         foreach (var question in (string[])["why postgres:shop", "audit --outages --since 1h"])
         {
             Assert.Matches(
