@@ -41,10 +41,10 @@ public sealed class SetAsideStories
         Assert.Equal("file folder index unread", await cluster.OnAsync(1, $"ls {Www} | xargs"));
         Assert.Equal(kept, await cluster.AsideAsync(1, Www));
 
-        // node1 regains the resource with another directory, as if its disk were not mounted.
-        await cluster.OnAsync(1, $"mv {Www} {Www}.away");
+        // node1 regains the resource with another directory, as on a mount point that is not empty.
+        await cluster.OnAsync(1, $"mv {Www} {Www}.away; mkdir {Www}; echo x >{Www}/stray");
         await cluster.MoveAsync(1);
-        await cluster.OnAsync(1, $"mkdir {Www}.new; echo x >{Www}.new/stray; mv {Www}.new {Www}; {Push} --overwrite");
+        await cluster.OnAsync(1, $"{Push} --overwrite");
         Assert.Equal("file/b=2 folder=2 index=1 of-two=only unread=2", await cluster.AsideAsync(2, Www));
     }
 
