@@ -182,10 +182,11 @@ internal sealed partial class EngineLog
 
     async ValueTask IAuditTrail.WaitForApplyAsync(long index, CancellationToken token)
     {
-        _committed.ThrowIfFaulty();
         Task applied;
         lock (_sync)
         {
+            // Under the lock, because a fault wakes only those who wait already.
+            _committed.ThrowIfFaulty();
             if (index <= _appliedIndex)
             {
                 return;
