@@ -126,6 +126,9 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         Settled = since!.Value - healed;
         var slots = World.Truth.Slots;
         World.RunFor(CalmTime);
+        // The status names a daemon that has started again and again only once the upgrade is complete.
+        if (World.Statements is { } said)
+            World.RunUntil(() => !said.All().Any(status => status.Nodes.Any(node => node.IsRestarting)), BackoffsMax);
         // A witness resigns 20 D after the last broken link, so an election may be under way.
         if (World.Log.Leader is null)
             World.RunFor(ElectionsMax);
