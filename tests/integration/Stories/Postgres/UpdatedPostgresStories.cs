@@ -69,7 +69,7 @@ public sealed class UpdatedPostgresStories
                     "signal 9",
                     StringComparison.Ordinal
                 ),
-            Test
+            TestContext.Current.CancellationToken
         );
         foreach (var question in (string[])["why postgres:shop", "audit --outages --since 1h"])
         {
