@@ -406,9 +406,12 @@ public enum PushSource
     /// <summary>The list names no directory for both nodes any more, so the log forgets it.</summary>
     Unlisted = 3,
 
-    /// <summary>Before its start, the owner has found an empty directory in the place of its copy. Nothing was
-    /// pushed.</summary>
+    /// <summary>Before its start, the owner has found an empty directory in the place of its copy, so the log forgets
+    /// that copy. Nothing was pushed.</summary>
     Replaced = 4,
+
+    /// <summary>The same, but the missing copy is the newest one, and the log keeps it.</summary>
+    Missing = 5,
 }
 
 /// <summary>Every configured node knows the features of the level: they are available from here on, and releases that

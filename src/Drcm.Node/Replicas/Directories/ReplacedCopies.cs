@@ -7,9 +7,10 @@ using Drcm.StateMachine.State;
 namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Keeps a resource from starting on an empty directory that has taken the place of this node's copy, as a
-/// mount point does after a boot without its disk. The log forgets that copy, and the start fails while another node
-/// has one. Thread-safe.</summary>
-/// <remarks>Only one assignment is refused, because the directory may be empty on purpose, such as a spool on tmpfs.
+/// mount point does after a boot without its disk. The start fails while another node has a copy. Thread-safe.
+/// </summary>
+/// <remarks>The last writer's copy then counts as out of reach, so the takeover is announced as after a crash. Any
+/// other copy is forgotten, and refuses only one assignment: it may be empty on purpose, such as a spool on tmpfs.
 /// </remarks>
 internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvider time)
 {
@@ -29,30 +30,40 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         var copies = records.Of(files).ToList();
         if (!state.Directories.TryGetValue(files.Name, out var known) || !copies.TrueForAll(copy => copy.IsEmpty()))
             return null;
+        var isReplaced = copies.Exists(copy => copy.IsReplaced());
+        if (isReplaced && _found.GetValueOrDefault(files.Name).Token != slot.Token)
+            _found[files.Name] = (slot.Token, time.GetTimestamp());
+        if (!_found.TryGetValue(files.Name, out var found) || found.Token != slot.Token)
+            return null;
+        var own = known.On(self);
+        // After everything was off, the other nodes probably boot too.
+        var waits = own.HasBooted && time.GetElapsedTime(found.At) < files.Wait;
+        var isHeld = own.Claim == CopyClaim.Held;
+        var refuses =
+            isHeld || Others(known).Any(node => waits || state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up);
         var why =
             $"{Words.List([.. copies.Select(copy => copy.Directory)])} is missing or empty, "
             + "and is not the directory that had the files; mount its disk";
-        if (copies.Exists(copy => copy.IsReplaced()))
+        var gone = new ReportPush(files.Name, slot.Id, slot.Token, self, self, IsComplete: false, why);
+        // The log has to remember changes that may exist only on the missing disk.
+        if (refuses && (isHeld || known.Writer == self))
         {
-            // The log has to remember changes that exist only on the missing disk.
-            if (known.On(self).Claim == CopyClaim.Held)
-                return why;
-            var gone = new ReportPush(files.Name, slot.Id, slot.Token, self, self, IsComplete: false, why);
+            if (!own.IsBehind)
+                _ = await report(gone with { Source = PushSource.Missing });
+        }
+        else if (isReplaced)
+        {
             if (!await report(gone with { Source = PushSource.Replaced }))
                 return why;
-            _found[files.Name] = (slot.Token, time.GetTimestamp());
             copies.ForEach(copy => copy.Forget());
         }
-        if (!_found.TryGetValue(files.Name, out var found) || found.Token != slot.Token)
-            return null;
-        // After everything was off, the other nodes probably boot too.
-        var waits = known.On(self).HasBooted && time.GetElapsedTime(found.At) < files.Wait;
-        return known.Copies.Any(other =>
-            other.Key != self
-            && other.Value.Token != LogIndex.None
-            && (waits || state.Nodes.GetValueOrDefault(other.Key)?.Status == NodeStatus.Up)
-        )
-            ? $"{why}, or create a file in it"
-            : null;
+        return refuses ? $"{why}, or create a file in it" : null;
     }
+
+    /// <summary>The other nodes that have a copy. A writer is behind only if it does not find its own.</summary>
+    private IEnumerable<NodeId> Others(DirectoryState known) =>
+        from copy in known.Copies
+        where copy.Key != self && copy.Value.Token != LogIndex.None
+        where copy.Key != known.Writer || !copy.Value.IsBehind
+        select copy.Key;
 }

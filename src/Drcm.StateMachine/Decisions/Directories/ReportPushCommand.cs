@@ -27,8 +27,8 @@ internal static class ReportPushCommand
             {
                 Source = isKnown ? command.Source : default,
             },
-            command.Source == PushSource.Replaced
-                ? $"{command.From} no longer has its copy of {command.Name}: {detail}"
+            command.Source is PushSource.Replaced or PushSource.Missing
+                ? $"{command.From} does not find its copy of {command.Name}: {detail}"
                 : $"{command.From} could not push {command.Name} to {command.To}: {detail}"
         );
         var hasMissed = command.IsLast && CopyOf(plan.State, command)?.HasMissedLastPush == true;

@@ -65,6 +65,8 @@ internal static class DirectoryRecords
         {
             if (e is SyncFailed { Source: PushSource.Replaced } gone && gone.Name == files.Name)
                 return known is null ? null : Without(known, gone.From);
+            if (e is SyncFailed { Source: PushSource.Missing } away && away.Name == files.Name)
+                return known?.With(away.From, Behind(known.On(away.From)));
             var isPush = (e as SyncFinished)?.Name == files.Name || (e as SyncFailed)?.Name == files.Name;
             var isNewOwner = known?.Token != Slot.Token && (Slot.Phase == SlotPhase.Started || isPush);
             if (Slot.Owner is { } owner && isNewOwner && files.IsFor(owner))
@@ -125,13 +127,7 @@ internal static class DirectoryRecords
         {
             known = known.With(node, DirectoryCopy.None with { HasBooted = known.On(node).HasBooted });
             var newest = known.Copies.Keys.Aggregate(node, (a, b) => known.On(b).IsNewerThan(known.On(a)) ? b : a);
-            return known.Writer == node && newest != node
-                ? known with
-                {
-                    Writer = newest,
-                    Unsent = known.IsCompleteOn(newest) ? known.Unsent : node,
-                }
-                : known;
+            return known.Writer == node ? known with { Writer = newest } : known;
         }
 
         /// <summary>After an upgrade, copies count as current until the owner has reported them.</summary>
@@ -187,7 +183,7 @@ internal static class DirectoryRecords
                 PushSource.Empty => copy.Claim != CopyClaim.None
                     ? copy
                     : new(Slot.Token, HasAll: false) { IsAccepted = copy.IsAccepted },
-                PushSource.Unusable or PushSource.Unlisted or PushSource.Replaced => copy,
+                PushSource.Unusable or PushSource.Unlisted or PushSource.Replaced or PushSource.Missing => copy,
                 PushSource.Usable when Slot.Phase == SlotPhase.Revoked && !copy.IsBehind => copy with
                 {
                     HasMissedLastPush = true,

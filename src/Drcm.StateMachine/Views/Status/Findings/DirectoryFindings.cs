@@ -53,7 +53,7 @@ internal static class DirectoryFindings
 
     private static IEnumerable<Finding> OfOthers(ClusterStatus status) =>
         from copy in status.DirectoryCopies
-        where copy.IsBehind || copy.AwaitsWriter || copy.HoldsFailback
+        where (copy.IsBehind && copy.Node != copy.Writer) || copy.AwaitsWriter || copy.HoldsFailback
         where status.Nodes.Any(node => node.Name == copy.Node && node.IsUp)
         select copy.IsHeld ? Held(status, copy)
         : copy.IsBehind || copy.AwaitsWriter ? Old(status, copy)

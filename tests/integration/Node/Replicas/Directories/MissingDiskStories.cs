@@ -20,8 +20,29 @@ public sealed class MissingDiskStories
         await cluster.OnAsync(1, $"{loss}; drcm resource start ip:front");
 
         await cluster.UntilOwnerAsync(2);
-        await cluster.UntilEventAsync("sync.failed", $"node1 no longer has its copy of www: {Www} is missing or empty");
+        await cluster.UntilEventAsync("sync.failed", $"node1 does not find its copy of www: {Www} is missing or empty");
         Assert.Equal("1", await cluster.OnAsync(2, $"cat {Www}/a"));
+    }
+
+    [Fact]
+    public async Task Start_TheOtherCopyIsBehind_ServesAndTheMissingOneIsHeld()
+    {
+        await using var cluster = await StoppedAsync(async running =>
+        {
+            await running.OnAsync(2, $"mount -o remount,ro {Www}");
+            await running.OnAsync(1, $"echo 2 >{Www}/b; ! drcm sync run www");
+            await running.UntilEventAsync("sync.failed", "node1 could not push www to node2");
+        });
+
+        await cluster.OnAsync(1, $"umount {Www}; drcm resource start ip:front");
+
+        await cluster.UntilOwnerAsync(2);
+        await cluster.UntilEventAsync("slot.assigned", "and node1 has the newest files");
+        Assert.Contains(
+            "node1 has changes in www that node2 lacks",
+            await cluster.OnAsync(2, "drcm status"),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>As a spool on tmpfs after a boot.</summary>
@@ -33,7 +54,7 @@ public sealed class MissingDiskStories
         await cluster.OnAsync(2, $"umount {Www}");
         await cluster.OnAsync(1, $"umount {Www}; drcm resource start ip:front");
 
-        await cluster.UntilEventAsync("sync.failed", "node2 no longer has its copy of www");
+        await cluster.UntilEventAsync("sync.failed", "node2 does not find its copy of www");
         await cluster.UntilOwnerAsync(2);
     }
 
@@ -47,13 +68,14 @@ public sealed class MissingDiskStories
         Assert.Contains("10.88.0.101", await cluster.OnAsync(1, "ip -o address"), StringComparison.Ordinal);
     }
 
-    private static async Task<SyncCluster> StoppedAsync()
+    private static async Task<SyncCluster> StoppedAsync(Func<SyncCluster, Task>? before = null)
     {
         const string Mount = $"mkdir {Disk}; mount -t tmpfs disk {Disk}; mkdir {Www}; mount -t tmpfs www {Www}";
         var cluster = await SyncCluster.StartAsync($"www, ip:front, {Www}, mirror", $"{Mount}; echo 1 >{Www}/a", Mount);
         await cluster.Hosts.ReadyAsync(async () =>
         {
             await cluster.UntilPushedAsync(1);
+            await (before?.Invoke(cluster) ?? Task.CompletedTask);
             await cluster.OnAsync(1, "drcm resource stop ip:front --wait");
         });
         return cluster;
