@@ -6,15 +6,17 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Keeps a resource from starting on an empty directory that has taken the place of this node's copy, as a
-/// mount point does after a boot without its disk. The start fails while another node has a copy. Thread-safe.
-/// </summary>
+/// <summary>Keeps a resource from starting on a directory that has taken the place of this node's copy, as a mount
+/// point does after a boot without its disk. That is an empty directory, or one on another file system. The start fails
+/// while another node has a copy. Thread-safe.</summary>
 /// <remarks>The last writer's copy then counts as out of reach, so the takeover is announced as after a crash. Any
 /// other copy is forgotten, and refuses only one assignment: it may be empty on purpose, such as a spool on tmpfs.
 /// </remarks>
 internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvider time)
 {
-    private readonly ConcurrentDictionary<string, (LogIndex Token, long At)> _found = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (Sight Seen, string Why, long At)> _found = new(
+        StringComparer.Ordinal
+    );
 
     /// <param name="report">Tells the log; false: that has failed.</param>
     /// <returns>Null: the resource may start.</returns>
@@ -27,13 +29,16 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
     {
         if (files.Slot is not { Phase: SlotPhase.Assigned } slot || slot.Owner != self)
             return null;
-        var copies = records.Of(files).ToList();
-        if (!state.Directories.TryGetValue(files.Name, out var known) || !copies.TrueForAll(copy => copy.IsEmpty()))
+        if (!state.Directories.TryGetValue(files.Name, out var known))
             return null;
-        var isReplaced = copies.Exists(copy => copy.IsReplaced());
-        if (isReplaced && _found.GetValueOrDefault(files.Name).Token != slot.Token)
-            _found[files.Name] = (slot.Token, time.GetTimestamp());
-        if (!_found.TryGetValue(files.Name, out var found) || found.Token != slot.Token)
+        var copies = records.Of(files).ToList();
+        var (seen, replaced) = (
+            new Sight(slot.Token, string.Join(' ', copies.Select(c => c.Changed))),
+            WhyReplaced(copies)
+        );
+        if (replaced is not null && _found.GetValueOrDefault(files.Name).Seen != seen)
+            _found[files.Name] = (seen, replaced, time.GetTimestamp());
+        if (!_found.TryGetValue(files.Name, out var found) || found.Seen != seen)
             return null;
         var own = known.On(self);
         // After everything was off, the other nodes probably boot too.
@@ -41,9 +46,7 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         var isHeld = own.Claim == CopyClaim.Held;
         var refuses =
             isHeld || Others(known).Any(node => waits || state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up);
-        var why =
-            $"{Words.List([.. copies.Select(copy => copy.Directory)])} is missing or empty, "
-            + "and is not the directory that had the files; mount its disk";
+        var why = $"{found.Why}; mount its disk";
         var gone = new ReportPush(files.Name, slot.Id, slot.Token, self, self, IsComplete: false, why);
         // The log has to remember changes that may exist only on the missing disk.
         if (refuses && (isHeld || known.Writer == self))
@@ -51,7 +54,7 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
             if (!own.IsBehind)
                 _ = await report(gone with { Source = PushSource.Missing });
         }
-        else if (isReplaced)
+        else if (replaced is not null)
         {
             if (!await report(gone with { Source = PushSource.Replaced }))
                 return why;
@@ -60,10 +63,28 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         return refuses ? $"{why}, or create a file in it" : null;
     }
 
+    /// <returns>A clause; null: the copies are where their records say.</returns>
+    private static string? WhyReplaced(List<LocalCopy> copies)
+    {
+        if (copies.TrueForAll(copy => copy.IsEmpty()) && copies.Exists(copy => copy.IsReplaced()))
+        {
+            return $"{Words.List([.. copies.Select(copy => copy.Directory)])} is missing or empty, "
+                + "and is not the directory that had the files";
+        }
+        // A directory that has left a list keeps its last record.
+        var newest = copies.Select(copy => copy.Record.Token).DefaultIfEmpty().Max();
+        return copies.Find(copy => copy.Record.Token == newest && copy.IsOnOtherDisk()) is { } moved
+            ? $"{moved.Directory} is no longer on the file system at {moved.Record.Disk}, which had the files"
+            : null;
+    }
+
     /// <summary>The other nodes that have a copy. A writer is behind only if it does not find its own.</summary>
     private IEnumerable<NodeId> Others(DirectoryState known) =>
         from copy in known.Copies
         where copy.Key != self && copy.Value.Token != LogIndex.None
         where copy.Key != known.Writer || !copy.Value.IsBehind
         select copy.Key;
+
+    /// <summary>A refusal lasts until the assignment ends, or one of the directories changes.</summary>
+    private readonly record struct Sight(LogIndex Token, string Changes);
 }

@@ -4,7 +4,11 @@ namespace Drcm.StateMachine.Replicas.Directories;
 /// <param name="Place">Changes with the directory, the file systems in it, and the files that a push replaces.</param>
 /// <param name="Mount">Changes with each boot, and with each mount on or below the path: files may be gone.</param>
 /// <param name="Now">Wall clock time in ticks, to compare with the times of files.</param>
-public sealed record DirectoryFacts(string Place, string Mount, long Now, bool IsEmpty);
+public sealed record DirectoryFacts(string Place, string Mount, long Now, bool IsEmpty)
+{
+    /// <summary>The mount point of the file system that has the directory.</summary>
+    public string Disk { get; init; } = "";
+}
 
 /// <summary>How new a copy is, by the wall clock of the owner under a token, in ticks.</summary>
 /// <param name="Through">The copy has all writes up to this time; 0: nobody knows.</param>
@@ -29,6 +33,9 @@ public sealed record CopyRecord(LogIndex Token, string Line, string Place, long 
     /// <summary>That of the last complete push. An owner keeps the one with which it has started.</summary>
     public CopyStamp Stamp { get; init; }
 
+    /// <summary>As in <see cref="DirectoryFacts"/>, for <see cref="Place"/>; empty: not known.</summary>
+    public string Disk { get; init; } = "";
+
     /// <summary>The line of an owner of feature level 5, which goes on after the upgrade. It is not stored.</summary>
     public CopyLine? FormerLine { get; private init; }
 
@@ -38,7 +45,7 @@ public sealed record CopyRecord(LogIndex Token, string Line, string Place, long 
 
     /// <summary>The record after the files are kept that only this node may have.</summary>
     public CopyRecord Accepting(LogIndex token, string line, DirectoryFacts facts) =>
-        new(token, line, facts.Place, facts.Now) { Stamp = StampAt(facts) };
+        new(token, line, facts.Place, facts.Now) { Stamp = StampAt(facts), Disk = facts.Disk };
 
     /// <summary>The record after a complete push.</summary>
     public CopyRecord Received(CopyStamp stamp, bool isLast, long now) =>
@@ -53,7 +60,11 @@ public sealed record CopyRecord(LogIndex Token, string Line, string Place, long 
     public CopyRecord Writing(CopyLine line, DirectoryFacts facts) =>
         Accepts(line.Token, line.Name, facts) && FormerLine is null
             ? this
-            : new(line.Token, line.Name, facts.Place, 0) { Stamp = Token == line.Token ? Stamp : StampAt(facts) };
+            : new(line.Token, line.Name, facts.Place, 0)
+            {
+                Stamp = Token == line.Token ? Stamp : StampAt(facts),
+                Disk = facts.Disk,
+            };
 
     /// <summary>The record of an owner whose resource has stopped, before the last push.</summary>
     public CopyRecord Stopping(long now) => IsFinal ? this : Received(new(Token, now, now), isLast: true, now);
@@ -62,7 +73,7 @@ public sealed record CopyRecord(LogIndex Token, string Line, string Place, long 
         string.Create(
             CultureInfo.InvariantCulture,
             $"{Format} {Token.Value} {Line} {Uri.EscapeDataString(Place)} {QuietSince} {(IsFinal ? 1 : 0)} "
-                + $"{Stamp.Token.Value} {Stamp.Through} {Stamp.ChangedAt}\n"
+                + $"{Stamp.Token.Value} {Stamp.Through} {Stamp.ChangedAt} {Uri.EscapeDataString(Disk)}\n"
         );
 
     /// <summary>Further words are ignored. A damaged text gives <see cref="None"/>.</summary>
@@ -72,6 +83,7 @@ public sealed record CopyRecord(LogIndex Token, string Line, string Place, long 
             {
                 IsFinal = final == "1",
                 Stamp = new(new(Number(words[6])), Number(words[7]), Number(words[8])),
+                Disk = words.ElementAtOrDefault(9) is ['%', ..] disk ? Uri.UnescapeDataString(disk) : "",
             }
             : OfLevelFive(text.Split('\n'));
 

@@ -93,6 +93,7 @@ public sealed class KeepRuleTests
     public void Parse_WhatToStringMade_IsTheSame()
     {
         var (record, line) = (Received(isLast: true), First with { Base = 40, IsIdle = true, WasEmpty = true });
+        record = record with { Disk = "/srv/my disk" };
 
         Assert.Equal(record, CopyRecord.Parse(record.ToString()));
         Assert.Equal(record, CopyRecord.Parse($"{record.ToString().TrimEnd()} later\n"));

@@ -32,8 +32,14 @@ internal static partial class DirectoryInspector
             Mount: $"{bootId} {facts.Device} {(IsMountPoint(directory) ? facts.Birth : -1)}{points}{devices}",
             TimeProvider.System.GetUtcNow().UtcTicks,
             IsEmpty(directory)
-        );
+        )
+        {
+            Disk = DiskOf(directory),
+        };
     }
+
+    /// <summary>The mount point of the file system that has the directory, or would have a missing one.</summary>
+    public static string DiskOf(string directory) => MountAbove(directory)?.Point ?? "";
 
     /// <summary>Whether the directory is the one whose facts had that <see cref="DirectoryFacts.Place"/>.</summary>
     public static bool IsRootOf(string place, string directory) =>
@@ -44,18 +50,12 @@ internal static partial class DirectoryInspector
         Directory.EnumerateFileSystemEntries(directory).All(entry => Path.GetFileName(entry) == "lost+found");
 
     /// <summary>Whether inotify sees all changes: no other host, program or layer can make any.</summary>
-    public static bool IsLocal(string directory)
-    {
-        var real = FileFacts.RealPath(directory) + '/';
-        var above = MountEntry
-            .All()
-            .Where(mount => real.StartsWith(mount.Point.TrimEnd('/') + '/', StringComparison.Ordinal));
-        return above
-            .OrderBy(mount => mount.Point.Length)
-            .TakeLast(1)
-            .Concat(MountsBelow(directory))
-            .All(mount => mount is { MayHang: false, Type: not ("overlay" or "gfs2" or "ocfs2" or "virtiofs") });
-    }
+    public static bool IsLocal(string directory) =>
+        MountsBelow(directory)
+            .Append(MountAbove(directory))
+            .All(mount =>
+                mount is null or { MayHang: false, Type: not ("overlay" or "gfs2" or "ocfs2" or "virtiofs") }
+            );
 
     /// <summary>Whether the directory has no entries, apart from the empty <c>lost+found</c> of a new file
     /// system.</summary>
@@ -106,6 +106,16 @@ internal static partial class DirectoryInspector
         using var opened = Posix.Open(directory, Posix.CloseOnExec, 0);
         if (opened.IsInvalid || FlushFilesystem(opened) != 0)
             throw new IOException($"cannot flush {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
+    private static MountEntry? MountAbove(string directory)
+    {
+        var real = FileFacts.PlaceOf(directory) + '/';
+        return MountEntry
+            .All()
+            .Where(mount => real.StartsWith(mount.Point.TrimEnd('/') + '/', StringComparison.Ordinal))
+            .OrderBy(mount => mount.Point.Length)
+            .LastOrDefault();
     }
 
     private static MountEntry[] MountsBelow(string directory)

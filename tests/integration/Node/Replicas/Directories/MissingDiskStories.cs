@@ -45,6 +45,52 @@ public sealed class MissingDiskStories
         );
     }
 
+    /// <summary>Pushes have filled the mount point after an earlier boot without the disk, or the site has left its
+    /// files there when it got the disk.</summary>
+    [Fact]
+    public async Task Start_MountPointHasOldFiles_TheOtherCopyServes()
+    {
+        await using var cluster = await StoppedAsync();
+
+        await cluster.OnAsync(1, $"umount {Www}; echo old >{Www}/a; drcm resource start ip:front");
+
+        await cluster.UntilOwnerAsync(2);
+        await cluster.UntilEventAsync("sync.failed", $"{Www} is no longer on the file system at {Www}");
+        Assert.Equal("1", await cluster.OnAsync(2, $"cat {Www}/a"));
+    }
+
+    [Fact]
+    public async Task Start_OperatorCreatesAFileAfterTheRefusal_TheMountPointServes()
+    {
+        await using var cluster = await StoppedAsync();
+        await cluster.OnAsync(
+            1,
+            $"drcm node standby node2; umount {Www}; echo restored >{Www}/a; drcm resource start ip:front"
+        );
+        await cluster.UntilEventAsync("resource.failed", "mount its disk, or create a file in it");
+
+        await cluster.OnAsync(1, $"touch {Www}/b; drcm resource clear ip:front");
+
+        await cluster.UntilOwnerAsync(1);
+    }
+
+    /// <summary>As a deployment does.</summary>
+    [Fact]
+    public async Task Start_DirectoryWasSwappedOnItsDisk_StaysOnItsNode()
+    {
+        const string Site = $"mkdir -p {Www}.new {Www}; echo 1 >{Www}/a; echo 2 >{Www}.new/a";
+        await using var cluster = await SyncCluster.StartAsync($"www, ip:front, {Www}, mirror", Site, Site);
+        await cluster.UntilPushedAsync(1);
+
+        await cluster.OnAsync(
+            1,
+            $"drcm resource stop ip:front --wait; mv {Www} {Www}.old; mv {Www}.new {Www}; "
+                + "drcm resource start ip:front --wait"
+        );
+
+        Assert.Contains("10.88.0.101", await cluster.OnAsync(1, "ip -o address"), StringComparison.Ordinal);
+    }
+
     /// <summary>As a spool on tmpfs after a boot.</summary>
     [Fact]
     public async Task Start_NoNodeHasFilesAnyMore_TheResourceRuns()
