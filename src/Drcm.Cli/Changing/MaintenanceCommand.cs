@@ -29,13 +29,21 @@ internal static class MaintenanceCommand
     private static Command On()
     {
         var (on, end) = (Names("the whole cluster"), new EndOptions());
-        var command = new Command("on", "begin maintenance. It includes what moves together with a named part") { on };
+        var force = OperatorAction.Force("a start, stop or move is under way; otherwise the command waits for its end");
+        var command = new Command("on", "begin maintenance. It includes what moves together with a named part")
+        {
+            on,
+            force,
+        };
         end.AddTo(command);
         return command.Moving(
             async (parsed, client, stop) =>
-                parsed.GetValue(on) is { Length: > 0 } names
-                    ? end.Limit(parsed, new PartMaintenanceOnRequest(await PartsAsync(client, names, stop)))
-                    : end.Limit(parsed, new MaintenanceOnRequest())
+            {
+                MaintenanceStartRequest request = parsed.GetValue(on) is { Length: > 0 } names
+                    ? new PartMaintenanceOnRequest(await PartsAsync(client, names, stop))
+                    : new MaintenanceOnRequest();
+                return end.Limit(parsed, request with { AwaitsMoves = !parsed.GetValue(force) });
+            }
         );
     }
 

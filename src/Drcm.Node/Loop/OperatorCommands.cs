@@ -79,9 +79,9 @@ internal static class OperatorCommands
             ResourceRestartRequest r => ReadSwitch(r.Resource, SwitchKind.Restart),
             ClusterStopRequest => Accept(new SwitchCluster(IsStop: true)),
             ClusterStartRequest => Accept(new SwitchCluster(IsStop: false)),
-            MaintenanceOnRequest => Accept(new EnterMaintenance()),
+            MaintenanceOnRequest r => Accept(new EnterMaintenance { AwaitsMoves = r.AwaitsMoves }),
             MaintenanceOffRequest => Accept(new LeaveMaintenance()),
-            PartMaintenanceOnRequest r => ReadParts(r.Parts, isOn: true),
+            PartMaintenanceOnRequest r => ReadParts(r.Parts, isOn: true, r.AwaitsMoves),
             PartMaintenanceOffRequest r => ReadParts(r.Parts, isOn: false),
             DiskAcceptLossRequest r => OfNode(r, r.Node, node => new AcceptLoss(r.Disk ?? "", node)),
             PostgresBeginRequest r => Accept(
@@ -175,9 +175,9 @@ internal static class OperatorCommands
             ? resource
             : null;
 
-    private static CommandOrRefusal ReadParts(ImmutableArray<string>? parts, bool isOn) =>
+    private static CommandOrRefusal ReadParts(ImmutableArray<string>? parts, bool isOn, bool awaitsMoves = false) =>
         parts is { IsDefaultOrEmpty: false } names && !names.Any(string.IsNullOrWhiteSpace)
-            ? (new SwitchPartMaintenance(names, isOn), [])
+            ? (new SwitchPartMaintenance(names, isOn) { AwaitsMoves = awaitsMoves }, [])
             : (null, ["there is no name in the request; name a node, kind:nickname@home or group:nickname"]);
 
     private static CommandOrRefusal ReadUpgraded(DatabaseUpgradedRequest request)

@@ -103,13 +103,20 @@ public enum SwitchKind
 /// <summary>Stops all resources, or lets them start again.</summary>
 public sealed record SwitchCluster(bool IsStop) : Command;
 
-public sealed record EnterMaintenance : WishCommand;
+/// <summary>A command that may begin a maintenance.</summary>
+public abstract record MaintenanceWish : WishCommand
+{
+    /// <summary>The command is refused while the maintenance would interrupt a start, a stop or a move.</summary>
+    public bool AwaitsMoves { get; init; }
+}
+
+public sealed record EnterMaintenance : MaintenanceWish;
 
 public sealed record LeaveMaintenance : Command;
 
 /// <summary>An operator begins or ends the maintenance of parts of the cluster.</summary>
 /// <param name="Names">Nodes, <c>kind:nickname@home</c> or <c>group:nickname</c>.</param>
-public sealed record SwitchPartMaintenance(ImmutableArray<string> Names, bool IsOn) : WishCommand;
+public sealed record SwitchPartMaintenance(ImmutableArray<string> Names, bool IsOn) : MaintenanceWish;
 
 /// <summary>An operator begins a replicated database with the data of one node.</summary>
 /// <param name="Copy">Name of the node's copy.</param>

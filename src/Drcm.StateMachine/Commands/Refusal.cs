@@ -43,6 +43,9 @@ public enum RefusalCode
 
     /// <summary>The node stands by already, but is not safe to reboot.</summary>
     NotEmpty,
+
+    /// <summary>A maintenance would interrupt a start, a stop or a move.</summary>
+    Moving,
 }
 
 public static class RefusalCodes

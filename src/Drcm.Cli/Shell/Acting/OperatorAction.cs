@@ -64,7 +64,7 @@ internal static class OperatorAction
                 }
                 var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
                 waiting?.Names = names;
-                var answer = await client.CommandAsync(asked, cancellationToken);
+                var answer = await AfterMoves.SendAsync(parsed.Terminal, client, asked, names, cancellationToken);
                 if (RebootCheck.IsRepeated(asked, answer.Refusal))
                     answer = await RebootCheck.RepeatedAsync(client, asked, waiting is not null, cancellationToken);
                 answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };

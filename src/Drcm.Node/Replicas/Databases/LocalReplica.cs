@@ -441,7 +441,7 @@ internal sealed class LocalReplica : IAsyncDisposable
         _isLogReplaced = false;
         // In a switchover, the stopped primary briefly gets no order (the handover). Its node still has the floating
         // address, and as a replica the server would accept the clients of that address.
-        _handover.See(_database, report, IsResourceStarted, Time.GetElapsedTime(0));
+        _handover.See(_database, report, IsResourceStarted, _isMaintained, Time.GetElapsedTime(0));
         if (_handover.IsWaiting || _database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
             return;
         // Without a state, the order is to stop managing the server.

@@ -28,7 +28,14 @@ public sealed class Handover
 
     /// <summary>Takes the newest state of the log and of the server.</summary>
     /// <param name="isResourceStarted">The node has not stopped the database's resource.</param>
-    public void See(DatabaseState? database, ReplicaReport report, bool isResourceStarted, TimeSpan now)
+    /// <param name="isMaintained">In a maintenance, the leader revokes nothing.</param>
+    public void See(
+        DatabaseState? database,
+        ReplicaReport report,
+        bool isResourceStarted,
+        bool isMaintained,
+        TimeSpan now
+    )
     {
         ArgumentNullException.ThrowIfNull(report);
         if (
@@ -38,7 +45,7 @@ public sealed class Handover
             && _ended != last
         )
             (_ended, _stoppedAt) = (last, now);
-        if (!isResourceStarted)
+        if (!isResourceStarted || isMaintained)
             _stoppedAt = null;
         IsRecent = now - _stoppedAt < RevokeTimeout;
         IsWaiting = now - _stoppedAt < WaitMax && database is not null && AdvancesWithoutServer(database);

@@ -62,6 +62,11 @@ internal static class Commands
             },
             ["cluster", var word] => new SwitchCluster(word == "stop"),
             ["maintenance", "on"] => new EnterMaintenance(),
+            ["maintenance", "after-moves"] => new EnterMaintenance { AwaitsMoves = true },
+            ["maintenance", "after-moves", .. var names] => new SwitchPartMaintenance([.. names], IsOn: true)
+            {
+                AwaitsMoves = true,
+            },
             ["maintenance", "off"] => new LeaveMaintenance(),
             ["maintenance", var word, .. var names] => new SwitchPartMaintenance([.. names], word == "on"),
             ["fenced", var node, "heard", var other, .. var by] => new ConfirmFenced(new(node), string.Join(' ', by))

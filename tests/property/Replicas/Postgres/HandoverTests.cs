@@ -41,8 +41,8 @@ public sealed class HandoverTests
         var stopped = new ReplicaReport("shop", last.Copy, ReplicaRole.Down, default) { Used = last.At };
         var handover = new Handover();
 
-        handover.See(moving, stopped, isResourceStarted: true, TimeSpan.Zero);
-        handover.See(moved, stopped, isStarted, TimeSpan.FromMilliseconds(ms));
+        handover.See(moving, stopped, isResourceStarted: true, isMaintained: false, TimeSpan.Zero);
+        handover.See(moved, stopped, isStarted, isMaintained: false, TimeSpan.FromMilliseconds(ms));
 
         Assert.Equal((waits, isRecent), (handover.IsWaiting, handover.IsRecent));
     }

@@ -83,7 +83,7 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
         data.StoreWalEnd();
         var report = _driver.Report(world.InForce.Timing.DeadAfter, DatabaseDefinition.HangDefault);
         if (world.Rules.MovesAddressLast)
-            _handover.See(_record, report, HasRole, world.Now);
+            _handover.See(_record, report, HasRole, _driver.Maintenance.IsOn, world.Now);
         return report with { IsHandingOver = _handover.IsWaiting };
     }
 }

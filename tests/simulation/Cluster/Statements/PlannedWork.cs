@@ -1,11 +1,13 @@
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Statements;
 
 /// <summary>Random stories in which an operator moves resources while another node is on standby or off, or cannot
-/// start anything without drcm knowing it. Everything that ran before has to run afterwards.</summary>
+/// start anything without drcm knowing it. A maintenance may follow at once. Everything that ran before has to run
+/// afterwards.</summary>
 internal static class PlannedWork
 {
     /// <summary>Longer than any story, in milliseconds.</summary>
@@ -13,6 +15,8 @@ internal static class PlannedWork
 
     /// <summary>Enough for a move, its way back, and the moves of what needs it.</summary>
     private static readonly TimeSpan MoveTime = TimeSpan.FromSeconds(25);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The cluster of that story, with other steps.</summary>
     public static ClusterStory Of(ClusterStory story)
@@ -53,12 +57,28 @@ internal static class PlannedWork
         var own = ran.Where(slot => step.Others.Contains(slot.Owner!.Value)).Select(slot => slot.Id).ToArray();
         var together = BelongTogether.Of(world.Truth.Definition!);
         FaultVerbs.Do(world, step with { Verb = step.Verb["try-".Length..] });
+        var isMaintained = step.Number % 3 == 2;
+        if (isMaintained)
+            Maintain(world, TimeSpan.FromMilliseconds(step.Number * step.Number / 2));
         world.RunFor(MoveTime);
         var down = ran.Where(slot => !together.AllNeeded(slot.Id).SelectMany(together.All).Intersect(own).Any())
             .Where(slot => !Runs(world, world.Truth.Slots[slot.Id]))
             .Select(slot => slot.Id);
         if (down.ToArray() is [_, ..] lost)
             world.Fail($"planned work on {host.Id} has left {Words.List(lost)} down");
+        if (!isMaintained)
+            return;
+        world.Log.Ask(new LeaveMaintenance());
+        world.RunFor(MoveTime);
+    }
+
+    /// <summary>Begins a maintenance during the move, and repeats the request as <c>drcm maintenance on</c> does.
+    /// </summary>
+    private static void Maintain(World world, TimeSpan delay)
+    {
+        world.RunFor(delay);
+        for (var end = world.Now + MoveTime; !world.Truth.InMaintenance && world.Now < end; world.RunFor(Pause))
+            world.Log.Ask(new EnterMaintenance { AwaitsMoves = true });
     }
 
     private static bool Runs(World world, SlotState slot) =>

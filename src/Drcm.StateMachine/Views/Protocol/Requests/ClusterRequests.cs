@@ -30,15 +30,25 @@ public sealed record RecoveryPreviewRequest() : ControlRequest(ControlProtocol.C
 public sealed record ClusterRecoverRequest(ImmutableArray<string>? LostNodes, string? Reason = null)
     : ControlRequest(ControlProtocol.ClusterRecover);
 
+/// <summary>A request to begin a maintenance.</summary>
+public abstract record MaintenanceStartRequest : ExpiringRequest
+{
+    protected MaintenanceStartRequest(string command)
+        : base(command) { }
+
+    /// <summary>As in <see cref="Commands.MaintenanceWish"/>.</summary>
+    public bool AwaitsMoves { get; init; }
+}
+
 /// <summary>A request to begin the maintenance of the whole cluster.</summary>
-public sealed record MaintenanceOnRequest() : ExpiringRequest(ControlProtocol.MaintenanceOn);
+public sealed record MaintenanceOnRequest() : MaintenanceStartRequest(ControlProtocol.MaintenanceOn);
 
 /// <summary>A request to end the maintenance of the whole cluster.</summary>
 public sealed record MaintenanceOffRequest() : ControlRequest(ControlProtocol.MaintenanceOff);
 
 /// <summary>A request to begin the maintenance of nodes, slots or groups.</summary>
 public sealed record PartMaintenanceOnRequest(ImmutableArray<string>? Parts)
-    : ExpiringRequest(ControlProtocol.PartMaintenanceOn);
+    : MaintenanceStartRequest(ControlProtocol.PartMaintenanceOn);
 
 /// <summary>A request to end the maintenance of nodes, slots or groups.</summary>
 public sealed record PartMaintenanceOffRequest(ImmutableArray<string>? Parts)

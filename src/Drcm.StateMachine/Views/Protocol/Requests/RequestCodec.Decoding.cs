@@ -78,9 +78,12 @@ public static partial class RequestCodec
             ControlProtocol.ClusterStart => new ClusterStartRequest(),
             ControlProtocol.ClusterRecovery => new RecoveryPreviewRequest(),
             ControlProtocol.ClusterRecover => new ClusterRecoverRequest(wire.Words, wire.Reason),
-            ControlProtocol.MaintenanceOn => new MaintenanceOnRequest(),
+            ControlProtocol.MaintenanceOn => new MaintenanceOnRequest { AwaitsMoves = wire.AwaitsMoves },
             ControlProtocol.MaintenanceOff => new MaintenanceOffRequest(),
-            ControlProtocol.PartMaintenanceOn => new PartMaintenanceOnRequest(wire.Words),
+            ControlProtocol.PartMaintenanceOn => new PartMaintenanceOnRequest(wire.Words)
+            {
+                AwaitsMoves = wire.AwaitsMoves,
+            },
             ControlProtocol.PartMaintenanceOff => new PartMaintenanceOffRequest(wire.Words),
             ControlProtocol.RotateKey => new RotateKeyRequest(),
             ControlProtocol.KeyProgressCommand => new KeyProgressRequest(),

@@ -60,7 +60,8 @@ public static partial class RequestCodec
             ConfigFilesRequest r => wire with { File = r.ConfigText },
             ConfigFilesPreviewRequest r => wire with { File = r.ConfigText },
             ClusterRecoverRequest r => wire with { Words = r.LostNodes, Reason = r.Reason },
-            PartMaintenanceOnRequest r => wire with { Words = r.Parts },
+            MaintenanceOnRequest r => wire with { AwaitsMoves = r.AwaitsMoves },
+            PartMaintenanceOnRequest r => wire with { Words = r.Parts, AwaitsMoves = r.AwaitsMoves },
             PartMaintenanceOffRequest r => wire with { Words = r.Parts },
             _ => null,
         };
