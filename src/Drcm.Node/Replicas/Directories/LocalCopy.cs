@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Directories.Trees;
+using Drcm.Node.Resources.Mounts;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Replicas.Directories;
 
@@ -28,13 +29,7 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
     /// <summary>When the resource has started here without a line, in ticks; null: not since the last push.</summary>
     private long? _startedAt;
 
-    /// <summary>The first look at a directory on another file system than that of a record.</summary>
-    private (CopyRecord? Record, long Changed) _elsewhere;
-
     public string Directory => directory;
-
-    /// <summary>The ctime of the directory itself, in ticks; 0: it is missing.</summary>
-    public long Changed => new Tree(directory).Look("").Changed;
 
     public CopyRecord Record { get; private set; } = stored;
 
@@ -74,20 +69,12 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
     /// <summary>Whether the directory that the record describes is no longer at this path.</summary>
     public bool IsReplaced() => Record.Place.Length > 0 && !DirectoryInspector.IsRootOf(Record.Place, directory);
 
-    /// <summary>Whether a mount has come or gone, so that the path leads to other files than the record describes. An
-    /// operator accepts those files by changing the directory after the first such answer.</summary>
-    public bool IsOnOtherDisk()
-    {
-        if (Record.Disk.Length == 0 || !IsReplaced() || DirectoryInspector.DiskOf(directory) == Record.Disk)
-            return false;
-        var changed = Changed;
-        lock (_lock)
-        {
-            if (_elsewhere.Record != Record)
-                _elsewhere = (Record, changed);
-            return _elsewhere.Changed == changed;
-        }
-    }
+    /// <summary>A clause if the file system that has this copy is not mounted; otherwise null. The path then leads to
+    /// other files, which must not be served, pushed or replaced without an operator's word.</summary>
+    public string? WhyNoDisk() =>
+        Record.Disk is [_, ..] disk && IsReplaced() && MountEntry.At(disk) is null
+            ? $"the disk of {directory} is not mounted on {disk}"
+            : null;
 
     /// <summary>Ends the line if the directory is empty, so that the next push keeps what it replaces.</summary>
     public void Look() =>
@@ -144,7 +131,7 @@ internal sealed class LocalCopy(string directory, CopyRecord stored, string fold
     {
         lock (_lock)
         {
-            Record = Record.Received(stamp, Incoming?.IsLast == true, facts.Now);
+            Record = Record.Received(stamp, Incoming?.IsLast == true, facts.Now) with { Disk = facts.Disk };
             if (Record.IsFinal)
                 Hold(CopyLine.Handed(Record, facts));
             Incoming = null;

@@ -1,22 +1,24 @@
 using System.Collections.Concurrent;
+using Drcm.Node.Replicas.Directories.Trees;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Commands;
 using Drcm.StateMachine.Events;
+using Drcm.StateMachine.Replicas.Directories;
 using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Keeps a resource from starting on a directory that has taken the place of this node's copy, as a mount
-/// point does after a boot without its disk. That is an empty directory, or one on another file system. The start fails
-/// while another node has a copy. Thread-safe.</summary>
-/// <remarks>The last writer's copy then counts as out of reach, so the takeover is announced as after a crash. Any
-/// other copy is forgotten, and refuses only one assignment: it may be empty on purpose, such as a spool on tmpfs.
-/// </remarks>
+/// <summary>Keeps a resource from starting on a directory that has taken the place of this node's copy. Without the
+/// copy's disk, each start fails. On an empty directory, it fails while another node has a copy. Thread-safe.</summary>
+/// <remarks>The copy then counts as out of reach, so the takeover is announced as after a crash. An empty one that is
+/// not the last writer's is forgotten, and refuses only one assignment: it may be a spool on tmpfs.</remarks>
 internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvider time)
 {
-    private readonly ConcurrentDictionary<string, (Sight Seen, string Why, long At)> _found = new(
-        StringComparer.Ordinal
-    );
+    private readonly ConcurrentDictionary<string, (LogIndex Token, long At)> _found = new(StringComparer.Ordinal);
+
+    /// <summary>For each copy without its disk: its record and the ctime of the directory, at the first refusal.
+    /// </summary>
+    private readonly ConcurrentDictionary<LocalCopy, (CopyRecord Record, long Changed)> _bare = new();
 
     /// <param name="report">Tells the log; false: that has failed.</param>
     /// <returns>Null: the resource may start.</returns>
@@ -29,16 +31,21 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
     {
         if (files.Slot is not { Phase: SlotPhase.Assigned } slot || slot.Owner != self)
             return null;
-        if (!state.Directories.TryGetValue(files.Name, out var known))
-            return null;
         var copies = records.Of(files).ToList();
-        var (seen, replaced) = (
-            new Sight(slot.Token, string.Join(' ', copies.Select(c => c.Changed))),
-            WhyReplaced(copies)
-        );
-        if (replaced is not null && _found.GetValueOrDefault(files.Name).Seen != seen)
-            _found[files.Name] = (seen, replaced, time.GetTimestamp());
-        if (!_found.TryGetValue(files.Name, out var found) || found.Seen != seen)
+        var gone = new ReportPush(files.Name, slot.Id, slot.Token, self, self, IsComplete: false, "");
+        // A directory that has left a list keeps its last record.
+        var newest = copies.Select(copy => copy.Record.Token).DefaultIfEmpty().Max();
+        foreach (var copy in copies.Where(copy => copy.Record.Token == newest))
+        {
+            if (await WhyNoDiskAsync(copy, state.Directories.GetValueOrDefault(files.Name), gone, report) is { } lack)
+                return lack;
+        }
+        if (!state.Directories.TryGetValue(files.Name, out var known) || !copies.TrueForAll(copy => copy.IsEmpty()))
+            return null;
+        var isReplaced = copies.Exists(copy => copy.IsReplaced());
+        if (isReplaced && _found.GetValueOrDefault(files.Name).Token != slot.Token)
+            _found[files.Name] = (slot.Token, time.GetTimestamp());
+        if (!_found.TryGetValue(files.Name, out var found) || found.Token != slot.Token)
             return null;
         var own = known.On(self);
         // After everything was off, the other nodes probably boot too.
@@ -46,15 +53,17 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         var isHeld = own.Claim == CopyClaim.Held;
         var refuses =
             isHeld || Others(known).Any(node => waits || state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up);
-        var why = $"{found.Why}; mount its disk";
-        var gone = new ReportPush(files.Name, slot.Id, slot.Token, self, self, IsComplete: false, why);
+        var why =
+            $"{Words.List([.. copies.Select(copy => copy.Directory)])} is missing or empty, "
+            + "and is not the directory that had the files; mount its disk";
+        gone = gone with { Detail = why };
         // The log has to remember changes that may exist only on the missing disk.
         if (refuses && (isHeld || known.Writer == self))
         {
             if (!own.IsBehind)
                 _ = await report(gone with { Source = PushSource.Missing });
         }
-        else if (replaced is not null)
+        else if (isReplaced)
         {
             if (!await report(gone with { Source = PushSource.Replaced }))
                 return why;
@@ -63,19 +72,29 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         return refuses ? $"{why}, or create a file in it" : null;
     }
 
-    /// <returns>A clause; null: the copies are where their records say.</returns>
-    private static string? WhyReplaced(List<LocalCopy> copies)
+    /// <summary>An operator gives the disk up by changing the directory after a refusal. The log then forgets the
+    /// copy, so the other copies are held.</summary>
+    /// <param name="known">Null: the log knows no copies.</param>
+    private async Task<string?> WhyNoDiskAsync(
+        LocalCopy copy,
+        DirectoryState? known,
+        ReportPush gone,
+        Func<ReportPush, Task<bool>> report
+    )
     {
-        if (copies.TrueForAll(copy => copy.IsEmpty()) && copies.Exists(copy => copy.IsReplaced()))
+        if (copy.WhyNoDisk() is not { } why)
+            return null;
+        var now = (copy.Record, new Tree(copy.Directory).Look("").Changed);
+        if (_bare.AddOrUpdate(copy, now, (_, first) => first.Record == now.Record ? first : now) == now)
         {
-            return $"{Words.List([.. copies.Select(copy => copy.Directory)])} is missing or empty, "
-                + "and is not the directory that had the files";
+            if (known?.On(self).IsBehind == false)
+                _ = await report(gone with { Detail = why, Source = PushSource.Missing });
+            return $"{why}; mount it. If it is lost, create a file in {copy.Directory} to serve what is there";
         }
-        // A directory that has left a list keeps its last record.
-        var newest = copies.Select(copy => copy.Record.Token).DefaultIfEmpty().Max();
-        return copies.Find(copy => copy.Record.Token == newest && copy.IsOnOtherDisk()) is { } moved
-            ? $"{moved.Directory} is no longer on the file system at {moved.Record.Disk}, which had the files"
-            : null;
+        if (known is not null && !await report(gone with { Detail = why, Source = PushSource.Replaced }))
+            return why;
+        copy.Forget();
+        return null;
     }
 
     /// <summary>The other nodes that have a copy. A writer is behind only if it does not find its own.</summary>
@@ -84,7 +103,4 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         where copy.Key != self && copy.Value.Token != LogIndex.None
         where copy.Key != known.Writer || !copy.Value.IsBehind
         select copy.Key;
-
-    /// <summary>A refusal lasts until the assignment ends, or one of the directories changes.</summary>
-    private readonly record struct Sight(LogIndex Token, string Changes);
 }

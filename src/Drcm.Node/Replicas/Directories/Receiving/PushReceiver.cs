@@ -1,4 +1,5 @@
 using Drcm.Consensus.Transport;
+using Drcm.Node.Host.Files;
 using Drcm.Node.Peers.Requests;
 using Drcm.Node.Replicas.Directories.Trees;
 using Drcm.Node.Spool.Safety;
@@ -133,6 +134,8 @@ internal sealed class PushReceiver
             );
         if (row is not null && DirectoryCheck.WhyNot(row) is { } unfit)
             return Refusal($"{_self}: {unfit}");
+        if (!question.IsOverwriting && WhyNoDisk(state, place) is { } bare)
+            return Refusal($"{_self}: {bare}; mount it. If it is lost, fill the directory with {name.Overwriting}");
         // Pushes that this node started as the owner, or received under an earlier token, must end.
         if (!await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken))
             return Refusal($"{_self} cannot end a push of its own");
@@ -157,6 +160,18 @@ internal sealed class PushReceiver
             ScanLock = _gates.OpenForScans(name, key),
         };
     }
+
+    /// <summary>Files in a bare mount point would be hidden when the disk returns. A file system of cm.cfg is unmounted
+    /// on purpose.</summary>
+    private string? WhyNoDisk(ClusterState state, CopyPlace place) =>
+        place.Directory.Length > 0
+        && _history.Records.Of(place) is var copy
+        && copy.WhyNoDisk() is { } why
+        && !state
+            .Definition!.Resources.OfType<FilesystemDefinition>()
+            .Any(fs => FileFacts.RealPath(fs.Target) == copy.Record.Disk)
+            ? why
+            : null;
 
     /// <summary>Scripts of earlier releases get the gate with their first question, which names no directory.</summary>
     private (PeerAnswer Answer, Permit? Permit) Begin(NodeId from, PeerQuestion question, CopyPlace place)

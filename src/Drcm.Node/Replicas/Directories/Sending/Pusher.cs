@@ -89,6 +89,11 @@ internal sealed class Pusher(CopyHistory copies, PushReceiver receiver, PushTool
     {
         var (place, copy) = (order.Place, copies.Records.Of(order.Place));
         _ = tools.Folder();
+        if (!order.IsOverwriting && copy.WhyNoDisk() is { } why)
+        {
+            var remedy = $"mount it, or push what is there with {place.Name.Overwriting}";
+            throw new PushException(PushOutcome.Refused, $"{why}; {remedy}");
+        }
         var lineage = Check(order);
         var facts = copies.Records.FactsOf(place);
         var isKnownPlace = copy.Record.Place == facts.Place;

@@ -34,12 +34,9 @@ internal static partial class DirectoryInspector
             IsEmpty(directory)
         )
         {
-            Disk = DiskOf(directory),
+            Disk = MountAbove(directory)?.Point ?? "",
         };
     }
-
-    /// <summary>The mount point of the file system that has the directory, or would have a missing one.</summary>
-    public static string DiskOf(string directory) => MountAbove(directory)?.Point ?? "";
 
     /// <summary>Whether the directory is the one whose facts had that <see cref="DirectoryFacts.Place"/>.</summary>
     public static bool IsRootOf(string place, string directory) =>
@@ -110,7 +107,7 @@ internal static partial class DirectoryInspector
 
     private static MountEntry? MountAbove(string directory)
     {
-        var real = FileFacts.PlaceOf(directory) + '/';
+        var real = FileFacts.RealPath(directory) + '/';
         return MountEntry
             .All()
             .Where(mount => real.StartsWith(mount.Point.TrimEnd('/') + '/', StringComparison.Ordinal))
