@@ -7,7 +7,8 @@ namespace Drcm.StateMachine.Configuration.Describing;
 /// <param name="HelpsMost">A sentence; empty if no change of the file would help.</param>
 public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<string> StopsFor, string HelpsMost)
 {
-    private const string AddWitness = "a small third machine, whose [CM_NODE] says witness = 1 (docs/two-nodes.md)";
+    private const string AddWitness =
+        "a small third machine as a witness: drcm node join --witness, or witness = 1 (docs/two-nodes.md)";
 
     public static Survival On(IHostFacts host, ClusterDefinition definition) => Of(ConfigSummary.On(host, definition));
 
