@@ -150,9 +150,7 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     /// <summary>Whether the log has ordered a switchover away from this primary. Then the exit of its server is no
     /// failure.</summary>
-    public bool IsSwitchingOver =>
-        _handover.IsRecent
-        || (_database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self);
+    public bool IsSwitchingOver => _handover.IsRecent || Handover.IsOrdered(_database, _self, Report);
 
     /// <summary>Whether an operator wants the database's servers stopped. Restarts, reloads and new base backups are
     /// then refused, and a primary stops with its resource.</summary>

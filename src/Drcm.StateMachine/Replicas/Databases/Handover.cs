@@ -26,6 +26,15 @@ public sealed class Handover
     /// resource. Meanwhile the resource's probe reports it as active, so that the stop is no failure.</summary>
     public bool IsRecent { get; private set; }
 
+    /// <summary>Whether the log has ordered a switchover away from this node's primary. A node that has other data than
+    /// at its promotion has no primary to hand over.</summary>
+    /// <param name="report">Null: there is none yet.</param>
+    public static bool IsOrdered(DatabaseState? database, NodeId self, ReplicaReport? report) =>
+        database is { Move: { } move, Last: var last }
+        && last.Node == self
+        && move.Node != self
+        && (report is null || report.Copy == last.Copy);
+
     /// <summary>Takes the newest state of the log and of the server.</summary>
     /// <param name="isResourceStarted">The node has not stopped the database's resource.</param>
     /// <param name="isMaintained">In a maintenance, the leader revokes nothing.</param>

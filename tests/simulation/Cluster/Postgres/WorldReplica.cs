@@ -41,8 +41,7 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
 
     public bool HasJustHandedOver => _handover.IsRecent;
 
-    public bool IsSwitchingOver =>
-        _record is { Move: { } move } record && record.Last.Node == data.Host.Id && move.Node != data.Host.Id;
+    public bool IsSwitchingOver => Handover.IsOrdered(_record, data.Host.Id, Report);
 
     public void Follow(DatabaseState? record, bool isMaintained) =>
         (_record, _driver.Maintenance.IsOn) = (record, isMaintained);
