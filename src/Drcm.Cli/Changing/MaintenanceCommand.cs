@@ -29,7 +29,7 @@ internal static class MaintenanceCommand
     private static Command On()
     {
         var (on, end) = (Names("the whole cluster"), new EndOptions());
-        var force = OperatorAction.Force("a start, stop or move is under way; otherwise the command waits for its end");
+        var force = OperatorAction.Force("a start, stop or move is under way; otherwise wait up to 2 minutes for it");
         var command = new Command("on", "begin maintenance. It includes what moves together with a named part")
         {
             on,

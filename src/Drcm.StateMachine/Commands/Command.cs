@@ -106,7 +106,7 @@ public sealed record SwitchCluster(bool IsStop) : Command;
 /// <summary>A command that may begin a maintenance.</summary>
 public abstract record MaintenanceWish : WishCommand
 {
-    /// <summary>The command is refused while the maintenance would interrupt a start, a stop or a move.</summary>
+    /// <summary>The command is refused while a start, a stop or a move is under way.</summary>
     public bool AwaitsMoves { get; init; }
 }
 

@@ -100,6 +100,9 @@ internal sealed class FakeDaemon : INodeView
     /// <summary>Answer to the next command; null: there is no leader.</summary>
     public CommandAnswer? Answer { get; set; }
 
+    /// <summary>Answers to the commands of operators that come before <see cref="Answer"/>.</summary>
+    public Queue<CommandAnswer> FirstAnswers { get; } = new();
+
     public List<(string Actor, ControlRequest Request)> Commands { get; } = [];
 
     /// <summary>What the fake daemon reports about a file before it is applied.</summary>
@@ -151,7 +154,9 @@ internal sealed class FakeDaemon : INodeView
             ControlProtocol.ClusterRecover,
         ];
         foreach (var word in commands)
-            routes.AddCommand(word, (call, _) => Task.FromResult(Noted(call, Answer)));
+            routes.AddCommand(word, (call, _) =>
+                Task.FromResult(Noted(call, FirstAnswers.TryDequeue(out var first) ? first : Answer))
+            );
         routes.AddCommand(ControlProtocol.PostgresRestart, (_, _) => Task.FromResult(Answer));
         Add(ControlProtocol.ConfigPreview, _ => new(Preview: Preview));
         Add(ControlProtocol.Forecast, call => new(Forecast: Noted(call, Forecast)));

@@ -23,6 +23,9 @@ internal sealed record Goal(string Slot, string? Node, long Former)
     /// <summary>The goals of all slots that the command stops, starts or moves, or that it names.</summary>
     public static ImmutableArray<Goal> Of(ControlRequest request, ForecastAnswer forecast, ClusterStatus before)
     {
+        // The steps of its forecast are those that it waits for.
+        if (request is MaintenanceStartRequest)
+            return [];
         var tokens = before.Slots.ToDictionary(s => s.Slot, s => s.Token);
         var named = before.Slots.Where(s => IsNamed(request, s)).ToArray();
         // The forecast expects that what fails goes on failing. Whoever clears the failures has mended their cause.

@@ -60,6 +60,13 @@ internal static class OperatorAction
                     var forecast = await client.ForecastAsync(asked, cancellationToken);
                     if (asked is NodeStandbyRequest && forecast.Refusal == RefusalCode.Unchanged.Word())
                         forecast = forecast with { Notes = forecast.Refused, Refused = [], Refusal = null };
+                    if (forecast.Refusal == RefusalCode.Moving.Word())
+                        forecast = forecast with
+                        {
+                            Notes = [.. forecast.Refused.Select(why => $"waiting: {why}")],
+                            Refused = [],
+                            Refusal = null,
+                        };
                     return Foretell(parsed.Terminal, forecast, isJson, names);
                 }
                 var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;

@@ -13,7 +13,7 @@ internal static class MaintenanceCommands
         var until = command.End?.Until;
         if (plan.State.InMaintenance && plan.State.MaintenanceNote?.Until == until)
             plan.Refuse(RefusalCode.Unchanged, "the cluster is in maintenance already");
-        else if (MayBegin(plan, command, plan.State with { InMaintenance = true }))
+        else if (MayBegin(plan, command))
         {
             plan.EmitAndAnswer(
                 new MaintenanceEntered { Until = until },
@@ -47,8 +47,10 @@ internal static class MaintenanceCommands
             plan.Refuse(Upgrade.NeedsAll);
             return;
         }
-        var known = command.Names.Where(name => Maintenance.WhyUnknown(plan.State, name) is null);
-        if (command.IsOn && !MayBegin(plan, command, known.Aggregate(plan.State, With)))
+        var isNew = command.Names.Any(name =>
+            Maintenance.WhyUnknown(plan.State, name) is null && !plan.State.Maintained.ContainsKey(name)
+        );
+        if (command.IsOn && isNew && !MayBegin(plan, command))
             return;
         foreach (var name in command.Names)
         {
@@ -116,35 +118,33 @@ internal static class MaintenanceCommands
         return null;
     }
 
-    /// <summary>A maintenance freezes a move halfway, where the resource serves no client.</summary>
-    /// <param name="after">The state with the maintenance.</param>
-    private static bool MayBegin(Plan plan, MaintenanceWish command, ClusterState after)
+    /// <summary>A maintenance freezes a move halfway, where the resource serves no client. That of a part can also
+    /// take a move's target away, or keep a dependent resource stopped, so each waits for the whole cluster.</summary>
+    private static bool MayBegin(Plan plan, MaintenanceWish command)
     {
         var state = plan.State;
-        ImmutableArray<SlotId> interrupted =
+        ImmutableArray<SlotId> moving =
         [
             .. from slot in state.Slots.Values
-            where IsHeld(after, slot) && !IsHeld(state, slot) && IsUnderWay(state, slot)
+            where slot.Owner is { } owner && !Maintenance.Covers(state, owner) && !Maintenance.Covers(state, slot.Id)
+            where IsUnderWay(state, slot)
             select slot.Id,
         ];
-        if (interrupted.IsEmpty)
+        if (moving.IsEmpty)
             return true;
-        var what = $"a start, stop or move of {Words.List(interrupted)}";
+        var what = $"a start, stop or move of {Words.List(moving)} is under way";
         if (command.AwaitsMoves)
-            plan.Refuse(RefusalCode.Moving, $"{what} is under way; --force interrupts it");
+            plan.Refuse(RefusalCode.Moving, $"{what}; --force interrupts it");
         else
-            plan.Warn($"{what} is interrupted, so clients may not be served until the maintenance ends");
+            plan.Warn($"{what}, so clients may not be served until the maintenance ends");
         return !command.AwaitsMoves;
     }
-
-    private static bool IsHeld(ClusterState state, SlotState slot) =>
-        Maintenance.Covers(state, slot.Id) || (slot.Owner is { } owner && Maintenance.Covers(state, owner));
 
     /// <summary>A start that has failed does not count: the maintenance may be for its repair.</summary>
     private static bool IsUnderWay(ClusterState state, SlotState slot)
     {
         if (!slot.IsPlaced || Topology.Of(state.Definition!).SlotOf(slot.Id) is not { Unit: var unit })
-            return slot.Phase == SlotPhase.Revoked;
+            return slot.Phase is SlotPhase.Revoked or SlotPhase.Releasing;
         if (slot.Phase == SlotPhase.Assigned)
         {
             return !unit.Members.Any(member =>
@@ -156,16 +156,10 @@ internal static class MaintenanceCommands
             && (database.Move is not null || database.AwaitsPrimary || database.Last.Node != slot.Owner);
     }
 
-    private static ClusterState With(ClusterState state, string part) =>
-        state with
-        {
-            Maintained = state.Maintained.SetItem(part, new WishNote("", default)),
-        };
-
     /// <summary>Says what else is in maintenance, because that moves with the part.</summary>
     private static string Beginning(ClusterState state, string name, DateTimeOffset? until)
     {
-        var after = With(state, name);
+        var after = state with { Maintained = state.Maintained.SetItem(name, new WishNote("", default)) };
         ImmutableArray<SlotId> covered =
         [
             .. state.Slots.Keys.Where(s =>

@@ -64,6 +64,11 @@ public sealed class RequestBytesTests
         (new ClusterRecoverRequest(["n2"], "fire"), "cluster_recover words=['n2'] reason='fire'"),
         (new MaintenanceOnRequest(), "maintenance_on"),
         (new MaintenanceOnRequest { End = new(Later) }, "maintenance_on_until until=LATER"),
+        (new MaintenanceOnRequest { AwaitsMoves = true }, "maintenance_on awaits_moves=true"),
+        (
+            new PartMaintenanceOnRequest(["n1"]) { AwaitsMoves = true },
+            "maintenance_part_on words=['n1'] awaits_moves=true"
+        ),
         (new MaintenanceOffRequest(), "maintenance_off"),
         (new PartMaintenanceOnRequest(["n1"]), "maintenance_part_on words=['n1']"),
         (

@@ -58,8 +58,10 @@ internal static class PlannedWork
         var together = BelongTogether.Of(world.Truth.Definition!);
         FaultVerbs.Do(world, step with { Verb = step.Verb["try-".Length..] });
         var isMaintained = step.Number % 3 == 2;
+        var part =
+            step.Number % 2 == 0 ? null : world.Truth.Nodes.Keys.ElementAt(step.Number % world.Truth.Nodes.Count).Value;
         if (isMaintained)
-            Maintain(world, TimeSpan.FromMilliseconds(step.Number * step.Number / 2));
+            Maintain(world, part, TimeSpan.FromMilliseconds(step.Number * step.Number / 2));
         world.RunFor(MoveTime);
         var down = ran.Where(slot => !together.AllNeeded(slot.Id).SelectMany(together.All).Intersect(own).Any())
             .Where(slot => !Runs(world, world.Truth.Slots[slot.Id]))
@@ -68,17 +70,23 @@ internal static class PlannedWork
             world.Fail($"planned work on {host.Id} has left {Words.List(lost)} down");
         if (!isMaintained)
             return;
-        world.Log.Ask(new LeaveMaintenance());
+        world.Log.Ask(part is null ? new LeaveMaintenance() : new SwitchPartMaintenance([part], IsOn: false));
         world.RunFor(MoveTime);
     }
 
     /// <summary>Begins a maintenance during the move, and repeats the request as <c>drcm maintenance on</c> does.
     /// </summary>
-    private static void Maintain(World world, TimeSpan delay)
+    /// <param name="node">Null: the whole cluster.</param>
+    private static void Maintain(World world, string? node, TimeSpan delay)
     {
+        MaintenanceWish wish = node is null ? new EnterMaintenance() : new SwitchPartMaintenance([node], IsOn: true);
         world.RunFor(delay);
-        for (var end = world.Now + MoveTime; !world.Truth.InMaintenance && world.Now < end; world.RunFor(Pause))
-            world.Log.Ask(new EnterMaintenance { AwaitsMoves = true });
+        for (var end = world.Now + MoveTime; world.Now < end; world.RunFor(Pause))
+        {
+            if (world.Truth is not { InMaintenance: false, Maintained.IsEmpty: true })
+                return;
+            world.Log.Ask(wish with { AwaitsMoves = true });
+        }
     }
 
     private static bool Runs(World world, SlotState slot) =>
