@@ -127,7 +127,7 @@ internal static class MaintenanceCommands
         [
             .. from slot in state.Slots.Values
             where slot.Owner is { } owner && !Maintenance.Covers(state, owner) && !Maintenance.Covers(state, slot.Id)
-            where IsUnderWay(state, slot)
+            where IsUnderWay(state, slot) && !IsStuck(state, slot.Id)
             select slot.Id,
         ];
         if (moving.IsEmpty)
@@ -140,21 +140,25 @@ internal static class MaintenanceCommands
         return !command.AwaitsMoves;
     }
 
-    /// <summary>A start that has failed does not count: the maintenance may be for its repair.</summary>
-    private static bool IsUnderWay(ClusterState state, SlotState slot)
-    {
-        if (!slot.IsPlaced || Topology.Of(state.Definition!).SlotOf(slot.Id) is not { Unit: var unit })
-            return slot.Phase is SlotPhase.Revoked or SlotPhase.Releasing;
-        if (slot.Phase == SlotPhase.Assigned)
+    private static bool IsUnderWay(ClusterState state, SlotState slot) =>
+        slot.Phase switch
         {
-            return !unit.Members.Any(member =>
-                state.Slots.GetValueOrDefault(member.Id) is { Phase: SlotPhase.Assigned, FailuresCounted: > 0 }
-            );
-        }
-        return slot.Id.Resource.Kind.IsDatabase()
-            && state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
-            && (database.Move is not null || database.AwaitsPrimary || database.Last.Node != slot.Owner);
-    }
+            SlotPhase.Assigned or SlotPhase.Revoked or SlotPhase.Releasing => true,
+            SlotPhase.Started => slot.Id.Resource.Kind.IsDatabase()
+                && state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
+                && (database.Move is not null || database.AwaitsPrimary || database.Last.Node != slot.Owner),
+            SlotPhase.Free or SlotPhase.Unknown => false,
+        };
+
+    /// <summary>A member of the slot's unit keeps failing to start or stop. The maintenance may be for its repair.
+    /// </summary>
+    private static bool IsStuck(ClusterState state, SlotId slot) =>
+        (Topology.Of(state.Definition!).SlotOf(slot)?.Unit.Members ?? []).Any(member =>
+            state.Slots.GetValueOrDefault(member.Id)
+                is { Phase: SlotPhase.Unknown }
+                    or { Phase: SlotPhase.Assigned, FailuresCounted: > 0 }
+                    or { Phase: SlotPhase.Started, IsInRepair: true }
+        );
 
     /// <summary>Says what else is in maintenance, because that moves with the part.</summary>
     private static string Beginning(ClusterState state, string name, DateTimeOffset? until)
