@@ -12,6 +12,10 @@ namespace Drcm.Node.Replicas.Directories;
 /// <see cref="CopyLine"/> in <c>run_dir</c>. Thread-safe.</summary>
 internal sealed class LocalCopy(string directory, CopyRecord stored, string folder, string runDir, string key)
 {
+    /// <summary>Begins the remedy for <see cref="WhyNoDisk"/>. A disk that returns later would count as a restore.
+    /// </summary>
+    public const string MountOrGiveUp = "mount it. If it is lost, remove it from fstab, and";
+
     /// <summary>A stamp is stored only after a flush of the file system, which is not free.</summary>
     private static readonly TimeSpan FlushInterval = TimeSpan.FromSeconds(30);
 

@@ -89,7 +89,7 @@ internal sealed class ReplacedCopies(NodeId self, CopyRecords records, TimeProvi
         {
             if (known?.On(self).IsBehind == false)
                 _ = await report(gone with { Detail = why, Source = PushSource.Missing });
-            return $"{why}; mount it. If it is lost, create a file in {copy.Directory} to serve what is there";
+            return $"{why}; {LocalCopy.MountOrGiveUp} create a file in {copy.Directory} to serve what is there";
         }
         if (known is not null && !await report(gone with { Detail = why, Source = PushSource.Replaced }))
             return why;

@@ -135,7 +135,7 @@ internal sealed class PushReceiver
         if (row is not null && DirectoryCheck.WhyNot(row) is { } unfit)
             return Refusal($"{_self}: {unfit}");
         if (!question.IsOverwriting && WhyNoDisk(state, place) is { } bare)
-            return Refusal($"{_self}: {bare}; mount it. If it is lost, fill the directory with {name.Overwriting}");
+            return Refusal($"{_self}: {bare}; {LocalCopy.MountOrGiveUp} run {name.Overwriting}");
         // Pushes that this node started as the owner, or received under an earlier token, must end.
         if (!await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken))
             return Refusal($"{_self} cannot end a push of its own");

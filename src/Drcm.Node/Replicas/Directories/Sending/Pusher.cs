@@ -91,7 +91,7 @@ internal sealed class Pusher(CopyHistory copies, PushReceiver receiver, PushTool
         _ = tools.Folder();
         if (!order.IsOverwriting && copy.WhyNoDisk() is { } why)
         {
-            var remedy = $"mount it, or push what is there with {place.Name.Overwriting}";
+            var remedy = $"{LocalCopy.MountOrGiveUp} push what is there with {place.Name.Overwriting}";
             throw new PushException(PushOutcome.Refused, $"{why}; {remedy}");
         }
         var lineage = Check(order);

@@ -77,7 +77,7 @@ public sealed class MissingDiskStories
             1,
             $"drcm node standby node2; umount {Www}; echo old >{Www}/a; drcm resource start ip:front"
         );
-        await cluster.UntilEventAsync("resource.failed", $"If it is lost, create a file in {Www}");
+        await cluster.UntilEventAsync("resource.failed", $"remove it from fstab, and create a file in {Www}");
 
         await cluster.OnAsync(1, $"touch {Www}/b");
 
