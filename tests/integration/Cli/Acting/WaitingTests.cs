@@ -9,7 +9,7 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 using Drcm.StateMachine.Views.Status;
 using Xunit;
 
-namespace Drcm.Integration.Tests.Cli;
+namespace Drcm.Integration.Tests.Cli.Acting;
 
 /// <summary>How long <c>--wait</c> waits, with a daemon that reports one status after the other.</summary>
 public sealed class WaitingTests

@@ -3,7 +3,7 @@ using Drcm.StateMachine.Views.Protocol;
 using Drcm.StateMachine.Views.Protocol.Requests;
 using Xunit;
 
-namespace Drcm.Integration.Tests.Cli;
+namespace Drcm.Integration.Tests.Cli.Acting;
 
 /// <summary><c>drcm maintenance on</c> while a resource moves.</summary>
 public sealed class MaintenanceCommandTests
