@@ -99,12 +99,13 @@ public sealed record DatabaseOutlook(
 
     /// <summary>The smallest replication lag in bytes, as of the last reports; null: there is no replica, or no
     /// primary.</summary>
-    public long? SmallestLagBytes =>
-        Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
+    public long? SmallestLagBytes => Primary is null ? null : Others.Select(c => BehindOf(c.Node)).Min();
 
     /// <summary>The replication lag of a node in bytes; null: it is unknown.</summary>
     public long? BehindOf(NodeId node) =>
-        State is { } state && node != state.Last.Node && View.Up.Contains(node) ? View.Behind(state, node) : null;
+        State is { } state && node != state.Last.Node && View.Up.Contains(node) && !IsPrimaryOverdue
+            ? View.Behind(state, node)
+            : null;
 
     /// <summary>Why this node could not take over if the primary's host failed now, as in "n2 is down"; null: it
     /// could.</summary>
@@ -179,6 +180,9 @@ public sealed record DatabaseOutlook(
 
     /// <summary>Whether the node is at the last primary's site.</summary>
     internal bool IsNeighbour(NodeId node) => View.Sites.AreTogether(node, State!.Last.Node);
+
+    /// <summary>The primary's report is old, so it may have written more since.</summary>
+    private bool IsPrimaryOverdue => View.Copies.Any(copy => copy.Node == Primary && copy.IsOverdue);
 
     private string NotStreamingClause => $"does not receive from {State!.Last.Node}";
 
