@@ -249,7 +249,9 @@ downgrade() {
         "$hosts" push $k "$DRCM_FORMER_PACKAGE" /root/former.deb
         former $k
     done
-    first_file
+    # The former release ignores this option, so the file would mean something else after the upgrade.
+    begin 1 2 3 <<<"$(echo '[CM_SERVER]'; first_rows | grep -v answers=; nodes)"
+    until_served_by n1
     on 1 cp /run/nginx.pid /root
     for k in 1 2; do newer $k && until_healthy; done
     for k in 1 2; do former $k && until_healthy; done

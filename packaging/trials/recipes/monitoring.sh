@@ -80,7 +80,7 @@ reverse_proxy() {
 past_events() {
     local line
     first_file
-    change 's/^web, ip:web/pg, ip:web/'
+    change 's/^web(, .*ip:web)/pg\1/'
     typed 3 'drcm node standby n1 --wait'
     while read -r line; do
         [[ $line = *' -f '* ]] || typed 3 "$line"

@@ -56,7 +56,7 @@ arrival_script() {
     done
     first_file
     shown docs/howto.md "Run a script when an address arrives" | put /root/rows 1
-    change '/^web, ip:web/d' '$r /root/rows'
+    change '/^web, .*ip:web/d' '$r /root/rows'
     until_on application:notify n1
     until_healthy
     typed 3 'drcm resource move ip:web n2 --wait'
