@@ -82,7 +82,7 @@ internal sealed class ManagingSteps(
             DatabaseSettings.Remove(context.Files);
         }
         new FormerServer(context).Forget();
-        postgres.RewindMarker.Remove();
+        postgres.RewindMark.Remove();
         context.StateFile.BeginAnew();
         context.Settings.Forget();
         context.ReplaceConsent.Forget();

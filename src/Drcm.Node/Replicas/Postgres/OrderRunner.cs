@@ -44,7 +44,7 @@ internal sealed class OrderRunner
     }
 
     /// <summary>Why a replica replays nothing, as a clause; null: it does.</summary>
-    public string? ReplayProblem => _postgres.ReplayPauses.LeftForMaintenance ?? _stalledReplay.Problem;
+    public string? ReplayProblem => _postgres.ReplayHolds.LeftForMaintenance ?? _stalledReplay.Problem;
 
     /// <inheritdoc cref="PrimarySteps.SwitchoverStop"/>
     public Task SwitchoverStop => _engine.SwitchoverStop;
@@ -93,7 +93,7 @@ internal sealed class OrderRunner
             return;
         }
         if (isReplica)
-            await _postgres.ReplayPauses.EndAsync(session, cancellationToken);
+            await _postgres.ReplayHolds.EndAsync(session, cancellationToken);
         _postgres.UndoOverridingSettings();
         var hbaProblem = await _upkeep.UpdateAccessRulesAsync(session, cancellationToken);
         if (order is Follow follow)

@@ -62,7 +62,7 @@ internal sealed class PostgresEngine
             HasStandbySignal = File.Exists(Files.StandbySignal),
             HasBackupLabel = File.Exists(Files.BackupLabel),
             IsDamaged = server is null && new LocalSettings(Files, _context.Folders).AreSaved,
-            RewoundFor = Postgres.RewindMarker.Promotion,
+            RewoundFor = Postgres.RewindMark.Promotion,
         };
     }
 
@@ -94,7 +94,7 @@ internal sealed class PostgresEngine
             Step.Compare s => AnswerAsync(s, _follow.CompareAsync(s, token)),
             Step.PrepareRewind s => AnswerAsync(s, _follow.PrepareRewindAsync(s, token)),
             Step.Rewind s => AnswerAsync(s, _follow.RewindAsync(s, token)),
-            Step.MarkRewound s => NowAsync(() => Postgres.RewindMarker.Set(s.Promotion)),
+            Step.MarkRewound s => NowAsync(() => Postgres.RewindMark.Set(s.Promotion)),
             Step.FindOtherDatabase s => AnswerAsync(s, _follow.OtherDatabase.BeforeReplacingAsync(s.Order, token)),
             Step.Copy s => _follow.CopyAsync(s.Primary, token),
             Step.Exchange s => _follow.ExchangeAsync(s.Former),

@@ -45,7 +45,7 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer post
         _consistentAt ??= WalText.Position(written);
         if (WalText.Position(replayed) >= _consistentAt)
         {
-            postgres.RewindMarker.Remove();
+            postgres.RewindMark.Remove();
             _flushedWalEnd = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);
         }
         orderWork.SetWaitReason(

@@ -9,17 +9,20 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>The steps that make PostgreSQL a replica which receives no WAL, and find the end of its WAL.</summary>
-/// <remarks>A closed replica accepts no session until it gets more WAL. <c>SyncList.Closed</c> is unrelated: it names a
-/// synchronous replica that does not exist, so a server that is promoted by hand acknowledges no commit.</remarks>
+/// <remarks>A server may accept no session until it gets more WAL, as after a rewind (<c>ClosedServer</c>); its WAL is
+/// then read from the files. A replayed lock blocks sessions too: <see cref="LockedCatalog"/> then throws, and the
+/// agent starts the server without sessions. <c>SyncList.Closed</c> names a synchronous replica that does not exist, so
+/// a server that is promoted by hand acknowledges no commit.</remarks>
 internal sealed class DetachSteps(ReplicaContext context, LocalSession local, OwnServer postgres, WalArchive archive)
 {
-    /// <summary>The newest detach, if it was for a takeover. Each order to follow begins with another one.</summary>
+    /// <summary>The newest detach, if it was for a takeover. Following a primary detaches again.</summary>
     private ReplicaDetach? _takeoverDetach;
 
     private DatabaseFiles Files => context.Files;
 
+    /// <summary>Whether the running server cannot be detached by a reload of its settings.</summary>
     public Task<bool> NeedsRestartAsync(CancellationToken cancellationToken) =>
-        LockedCatalog.WatchAsync(Files, AskForRestartAsync, cancellationToken);
+        LockedCatalog.WatchAsync(Files, IsBeyondReloadAsync, cancellationToken);
 
     public LastRun ReadLastRun()
     {
@@ -27,8 +30,8 @@ internal sealed class DetachSteps(ReplicaContext context, LocalSession local, Ow
         _ = WalDisk.Of(Files);
         var hasSignal = File.Exists(Files.StandbySignal);
         return new LastRun(
-            ControlFile.Readable(Files).IsReplica,
-            !hasSignal && new ArchiveQueue(Files).HasArchived(new WalEnd(TimelineFile.Newest(Files), 0))
+            WasReplica: ControlFile.Readable(Files).IsReplica,
+            HasArchived: !hasSignal && new ArchiveQueue(Files).HasArchived(new WalEnd(TimelineFile.Newest(Files), 0))
         );
     }
 
@@ -62,7 +65,8 @@ internal sealed class DetachSteps(ReplicaContext context, LocalSession local, Ow
         var end = step.Started is { IsReady: false }
             ? await postgres.ClosedServer.EndAsync(cancellationToken)
             : await LockedCatalog.WatchAsync(Files, token => EndReceiverAsync(step.Order, token), cancellationToken);
-        postgres.RewindMarker.Remove();
+        // The agent detaches rewound data only once they accept sessions, so they are consistent.
+        postgres.RewindMark.Remove();
         return end;
     }
 
@@ -71,7 +75,7 @@ internal sealed class DetachSteps(ReplicaContext context, LocalSession local, Ow
     private async Task<WalEnd> EndReceiverAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
-        await postgres.ReplayPauses.EndAsync(session, cancellationToken);
+        await postgres.ReplayHolds.EndAsync(session, cancellationToken);
         var (former, detach) = (order is Follow ? _takeoverDetach : null, new ReplicaDetach(Files));
         _takeoverDetach = order is DetachReplica ? detach : null;
         var server = postgres.RunningOrThrow;
@@ -84,7 +88,7 @@ internal sealed class DetachSteps(ReplicaContext context, LocalSession local, Ow
         return end;
     }
 
-    private async Task<bool> AskForRestartAsync(CancellationToken cancellationToken)
+    private async Task<bool> IsBeyondReloadAsync(CancellationToken cancellationToken)
     {
         if (await postgres.ClosedServer.IsClosedAsync(cancellationToken))
             return true;

@@ -121,7 +121,7 @@ internal sealed class FollowSteps(
     {
         new FormerServer(context).Forget();
         await _backup.UseAsync(_copied, context.Unused.IsIn(Files) ? FormerData.Unused : former);
-        postgres.RewindMarker.Remove();
+        postgres.RewindMark.Remove();
         context.ReplaceConsent.Forget();
     }
 
@@ -138,13 +138,13 @@ internal sealed class FollowSteps(
             await stream.ConnectAsync(primary, postgres.Server, cancellationToken);
         if (await stream.WaitUntilAcceptsSessionsAsync(primary, postgres, work, cancellationToken) is { } obstacle)
             return obstacle;
-        postgres.RewindMarker.Remove();
+        postgres.RewindMark.Remove();
         work.Progress = work.Progress.Following(primary);
         await stream.DisableArchivingAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
         return await stream.WaitUntilStreamingAsync(
             primary,
             local,
-            postgres.ReplayPauses,
+            postgres.ReplayHolds,
             work.SetWaitReason,
             cancellationToken
         );

@@ -17,12 +17,12 @@ internal sealed class OwnServer(ReplicaContext context, MaintenanceHold maintena
 
     public ServerLimits Limits { get; } = new(context.Files);
 
-    public ReplayHolds ReplayPauses { get; } = new(context, maintenance);
+    public ReplayHolds ReplayHolds { get; } = new(context, maintenance);
 
     public DatabaseSettings Settings { get; } =
         new(context.Files, context.Nodes, context.Settings, context.Tls) { Slots = context.Slots };
 
-    public RewindMark RewindMarker { get; } = new(context.Files);
+    public RewindMark RewindMark { get; } = new(context.Files);
 
     public ClosedReplica ClosedServer { get; } = new(context.Files);
 

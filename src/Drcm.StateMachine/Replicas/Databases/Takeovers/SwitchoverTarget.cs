@@ -15,8 +15,8 @@ internal static class SwitchoverTarget
     /// nothing.</summary>
     public static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>The timeout after a start of the database. The last primary may still be writing its data, and then
-    /// has to start its server.</summary>
+    /// <summary>The timeout when an operator starts a stopped database, which the log records as a switchover to the
+    /// last primary. That node may still be writing its data, and then has to start its server.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How long this takeover waits for its target.</summary>
