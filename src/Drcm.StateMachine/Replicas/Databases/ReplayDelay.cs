@@ -9,13 +9,13 @@ public sealed class ReplayDelay
     /// samples.</summary>
     private const double RelativeError = 1.0 / 64;
 
-    /// <summary>Ends of the primary's WAL, the oldest first. Only the first one may be replayed.</summary>
+    /// <summary>Ends of the primary's WAL, oldest first. Of the replayed ones, only the newest stays.</summary>
     private readonly List<(TimeSpan At, long End)> _samples = [];
 
     /// <summary>Records a sample if one is due, and returns the present lag.</summary>
     /// <param name="now">On a clock that never goes back.</param>
     /// <param name="end">End of the primary's WAL, as the replica knows it; null: it receives nothing.</param>
-    /// <returns>Null: the replica has not replayed anything that the primary had since the first sample.</returns>
+    /// <returns>Null: the replay has not reached the first sample yet.</returns>
     public TimeSpan? At(TimeSpan now, long? end, long replayed)
     {
         if (end is { } known && (known <= replayed || IsSampleDue(now)))

@@ -12,11 +12,11 @@ public sealed class ReportAges
     /// </summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(3);
 
-    /// <summary>A report stays late for this long after its renewal. When a storage that all nodes share continues,
-    /// the first replica that answers must not replace the primary.</summary>
+    /// <summary>A report stays late for this long after its renewal. If a shared storage has paused on all nodes, the
+    /// first replica that answers again must not replace the primary.</summary>
     public static readonly TimeSpan LateFor = TimeSpan.FromSeconds(5);
 
-    /// <summary>The most that one step adds. A pause of the whole host is no hang of its database.</summary>
+    /// <summary>The most that the time between two calls counts. A paused host is no hung database.</summary>
     private static readonly TimeSpan StepMax = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, TimeSpan> _renewedAt = [];
@@ -66,11 +66,11 @@ public sealed class ReportAges
             ?.Resources.OfType<DatabaseDefinition>()
             .FirstOrDefault(row => row.Id.Nickname == report.Database);
         var isHung = age >= LateAfter && age >= (row?.HangTimeout ?? DatabaseDefinition.HangDefault);
-        // A slow disk must not make a cluster unhealthy during its upgrade.
+        // A late report makes the cluster unhealthy. A slow disk must not cause that during an upgrade.
         var isLate = level >= FeatureLevel.Sixth && _awake < _lateUntil.GetValueOrDefault(report.Database);
         return report with
         {
-            // Each change of a report is sent at once.
+            // Whole seconds, because each change of a report is sent at once.
             Age = TimeSpan.FromSeconds(age.Ticks / TimeSpan.TicksPerSecond),
             IsLate = report.IsLate || isLate,
             IsHung = report.IsHung || isHung,

@@ -53,7 +53,7 @@ internal sealed class Attempt(ReplicaFacts facts, WorkState work, MaintenanceHol
             await DoAsync(new Step.Remember(change));
     }
 
-    /// <summary>Gives the copy a new name and a blank memory, so that what it has confirmed no longer counts.</summary>
+    /// <summary>Renames the copy and clears its stored state, so that its confirmations no longer count.</summary>
     /// <param name="keep">Takes the blank and the former memory, and carries something over.</param>
     public Procedure RenameAsync(Func<StoredReplica, StoredReplica, StoredReplica>? keep = null) =>
         DoAsync(new Step.Remember(former => keep?.Invoke(StoredReplica.Blank, former) ?? StoredReplica.Blank, true));
@@ -82,8 +82,8 @@ internal sealed class Attempt(ReplicaFacts facts, WorkState work, MaintenanceHol
             throw new ReplicaException(why);
     }
 
-    /// <summary>Whether an operator has given up commits that this copy may have, or it has left the history. Such a
-    /// copy counts in no takeover, and is replaced.</summary>
+    /// <summary>Whether this copy counts in no takeover and is replaced: an operator has given up commits that it may
+    /// have, or it is stray (outside the logged history) and no operator has chosen it.</summary>
     public bool IsGivenUp(ReplicaOrder order) =>
         !Memory.IsInHistoryAfter(order.Loss) && !(Memory.IsStray && Memory.Name == order.Chosen);
 }

@@ -19,12 +19,12 @@ internal sealed class Detachment(Attempt attempt, ReplicaOrder order)
         attempt.RefuseIfHeldStopped();
         if (Facts.IsForeign)
             attempt.RefuseIfDataAreMissing();
-        // Somebody has restored a backup: drcm clears the position before its own rewinds and base backups.
+        // A stored position shows that somebody has restored a backup: drcm clears it for its own rewinds and copies.
         if (Facts.IsUnstarted && attempt.Memory.DurableWalEnd != default)
             await attempt.RenameAsync();
         if (Facts.IsDamaged || Facts.IsUnstarted || Facts.IsForeign || await IsRewoundAndClosedAsync())
             throw new ReplicaException(ReplicaAgent.IncompleteCopy);
-        // The entry that begins the takeover repeats the order, and must not end the pause.
+        // After a switchover or a failed promotion, the others answer first, even if this order is repeated.
         if (attempt.Work.PausedUntil - Facts.Now is { Ticks: > 0 } rest)
             await attempt.DoAsync(new Step.Wait(rest));
         var end = await DetachOrStopAsync();
@@ -39,8 +39,7 @@ internal sealed class Detachment(Attempt attempt, ReplicaOrder order)
         attempt.Work.Progress = attempt.Work.Progress with { FinalWalEnd = end };
     }
 
-    /// <summary>A primary stops at once. Then the server runs as a replica that receives nothing, also after a
-    /// restart.</summary>
+    /// <summary>Stops a primary, and runs the server as a replica that receives nothing, even if restarted.</summary>
     /// <returns>The end of its WAL.</returns>
     public async Procedure<WalEnd> DetachAsync()
     {
@@ -56,6 +55,7 @@ internal sealed class Detachment(Attempt attempt, ReplicaOrder order)
         }
     }
 
+    /// <summary>Whether rewound data accept no session until they get WAL from a primary.</summary>
     private async Procedure<bool> IsRewoundAndClosedAsync() =>
         Facts is { IsRewound: true, Server.IsReady: false } && await attempt.AskAsync(new Step.Inspect());
 
@@ -90,8 +90,7 @@ internal sealed class Detachment(Attempt attempt, ReplicaOrder order)
 
     private async Procedure StopIfNeededAsync()
     {
-        // In maintenance, leave the administrator's shutdown alone. If drcm completed it, drcm would restart the
-        // server.
+        // In maintenance, leave the administrator's shutdown alone. Completing it would let drcm restart the server.
         if (Facts.Server is { IsStopping: true })
             attempt.Maintenance.ThrowIfStartForbidden();
         if (Facts.HasRunByHand)

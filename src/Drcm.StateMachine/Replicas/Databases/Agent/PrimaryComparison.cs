@@ -2,16 +2,16 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Agent;
 
-/// <summary>Compares a detached replica with the primary before it follows, and sets it aside if it may have commits
-/// that the primary lacks. That is needed once after each start of the daemon or of the server, because the data may
-/// have changed meanwhile. If the primary may be the one with the wrong data, the replica waits.</summary>
+/// <summary>Compares a detached replica with the primary before it follows. If it may have commits that the primary
+/// lacks, it is set aside: replaced, with its data kept. Each start of daemon or server needs this once, because the
+/// data may have changed. If the primary may be the one with the wrong data, the replica waits.</summary>
 /// <param name="end">End of the replica's WAL.</param>
 internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd end)
 {
     private readonly HistoryCheck _history = new(attempt, order);
 
-    /// <summary>The copy is still on the timeline that the data had before <c>drcm postgres init</c>. The log does not
-    /// know where the database began on it. That may have been a backup from before the end of this copy.</summary>
+    /// <summary>The copy is still on the timeline from before <c>drcm postgres init</c>. The log does not know where
+    /// the database began on it (<c>long.MaxValue</c>). It may have begun with older data than this copy has.</summary>
     private bool IsFromBeforeInit =>
         order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue };
 
@@ -25,8 +25,8 @@ internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd en
         }
         catch (ReplicaException e)
         {
-            // Clients may have taken all sessions because their commits wait for this replica. It needs none of these
-            // to receive WAL.
+            // A primary without a free session is not compared: its clients may hold them all because their commits
+            // wait for this replica. Streaming needs no such session.
             if (!e.IsFull || IsFromBeforeInit)
                 return e.Message;
         }
@@ -54,9 +54,8 @@ internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd en
     private static bool Continues(PrimaryHistory primary, ImmutableArray<WalEnd> forks) =>
         primary.IsSameSystem && primary.Forks.AsSpan().StartsWith(forks.AsSpan());
 
-    /// <summary>The end of the WAL that both must have. WAL beyond the fork was never acknowledged, and is rewound.
-    /// </summary>
-    /// <returns>Null: the bytes decide nothing.</returns>
+    /// <summary>How far the WAL must be equal. WAL after the fork was never acknowledged, and is rewound.</summary>
+    /// <returns>Null: no WAL is compared.</returns>
     private WalEnd? SharedEnd(ImmutableArray<WalEnd> forks, PrimaryHistory primary)
     {
         if (!Continues(primary, forks))

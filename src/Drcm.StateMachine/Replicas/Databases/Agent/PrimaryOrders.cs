@@ -22,7 +22,7 @@ internal sealed class PrimaryOrders(Attempt attempt)
         if (attempt.Memory.UsedPromotion == order.Entry)
             return;
         attempt.IsPromoting = true;
-        // Another server than the one that has answered the takeover may run on other data.
+        // If the server has restarted since it answered the takeover, it may run on other data.
         var isChecked = attempt.Facts.Server is { IsPrimary: false } server && server.Id == Work.CheckedServer;
         if (!isChecked || attempt.Facts.LacksStandbySignal)
             _ = await new Detachment(attempt, order).DetachAsync();
@@ -56,7 +56,8 @@ internal sealed class PrimaryOrders(Attempt attempt)
     /// proven to wait for them. Only then may a failover rely on them (rule 3).</summary>
     public async Procedure ServeAsync(Serve order)
     {
-        // With a list, it would acknowledge commits on a timeline that counts in no takeover (rules 1 and 9).
+        // Stop a server that was promoted by hand. With synchronous replicas, it would acknowledge commits on a
+        // timeline that counts in no takeover (rules 1 and 9).
         if (await new HistoryCheck(attempt, order).WasPromotedByHandAsync())
             _ = await new Detachment(attempt, order).DetachAsync();
         if (!attempt.RunningOrThrow.IsPrimary)

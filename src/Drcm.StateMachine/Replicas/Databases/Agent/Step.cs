@@ -9,7 +9,7 @@ public abstract record Step
     /// <summary>Why it was not done; null: it was.</summary>
     public Exception? Failure { get; set; }
 
-    /// <summary>Changes the memory, and flushes it.</summary>
+    /// <summary>Changes the memory (the stored state of the replica), and flushes it.</summary>
     /// <param name="IsNewCopy">The copy also gets a name that none has had.</param>
     public sealed record Remember(Func<StoredReplica, StoredReplica> Change, bool IsNewCopy = false) : Step;
 
@@ -52,8 +52,8 @@ public abstract record Step
     /// <summary>Starts the server as a replica that receives nothing.</summary>
     public sealed record StartDetached(bool IsWithoutSessions) : Step;
 
-    /// <summary>Ends the replica's stream, also for later starts, and answers where its flushed WAL ends. That ends
-    /// <see cref="ReplicaFacts.RewoundFor"/>.</summary>
+    /// <summary>Ends the replica's stream, also for later starts, and answers where its flushed WAL ends. It also
+    /// clears <see cref="ReplicaFacts.RewoundFor"/>.</summary>
     /// <param name="Started">The server, if it has just been started detached; null: it ran before.</param>
     public sealed record Detach(ReplicaOrder Order, RunningServer? Started) : Step<WalEnd>;
 
@@ -102,10 +102,11 @@ public abstract record Step
     public sealed record BecomePrimary(Promote Order) : Step;
 
     /// <summary>Gives the primary the order's synchronous replicas, and proves that commits wait for them. Answers
-    /// where the WAL ended after that. The data then start as a replica again.</summary>
+    /// where the WAL ended after that. Also recreates <c>standby.signal</c>, so the next start is as a
+    /// replica.</summary>
     public sealed record Enforce(Serve Order) : Step<long>;
 
-    /// <summary>Makes the first checkpoint of a new timeline, before which no other node can be rewound.</summary>
+    /// <summary>Makes the first checkpoint of a new timeline. Until then, no other node can be rewound.</summary>
     public sealed record Checkpoint : Step;
 
     /// <summary>Ends the sessions of clients, and waits until that copy has flushed all WAL.</summary>

@@ -55,7 +55,7 @@ internal static class BeginTakeover
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
     }
 
-    /// <summary>The same in the past tense, for what is read later; empty: the takeover is planned.</summary>
+    /// <summary>The primary's fault in the past tense, for later messages; empty: the takeover is planned.</summary>
     private static string FaultOf(DatabaseState database, DatabaseView view)
     {
         var node = database.Last.Node;
@@ -75,7 +75,6 @@ internal static class BeginTakeover
         };
     }
 
-    /// <summary>A clause that says that the last primary hangs.</summary>
     public static string Hangs(DatabaseState database, ReplicaReport primary) =>
         $"{database.Server} on {database.Last.Node}, the primary of {database.FullName}, hangs"
         + (primary.IsStuck ? ", probably on a disk" : "");

@@ -29,6 +29,7 @@ internal static class ChooseList
         var list = view.ListOf(BySite(able).Length >= view.Needed ? BySite(able) : BySite(all));
         if (view.IsAlways && list.Needed < view.Needed)
         {
+            // Too few replicas: keep the present list, unless it has one at the primary's site despite sync=sites.
             var isForbidden =
                 view.NeedsOtherSite && OtherSiteFirst.NeighboursIn(view, database.Last.Node, database.List) > 0;
             list = isForbidden ? SyncList.Closed : database.List;
@@ -46,9 +47,8 @@ internal static class ChooseList
     /// <summary>The list with which a database begins. No replica has the data yet.</summary>
     public static SyncList First(bool isAlways) => isAlways ? SyncList.Closed : SyncList.Nobody;
 
-    /// <summary>Makes all commits wait (<see cref="SyncList.Closed"/>) if the list is too short for a new
-    /// configuration. <see cref="Next"/> never does, because an earlier release may have left such a list, and an
-    /// upgrade must not stop commits.</summary>
+    /// <summary>Makes all commits wait if a new configuration needs a longer list. <see cref="Next"/> keeps a short
+    /// list, because an earlier release may have left it, and an upgrade must not stop commits.</summary>
     /// <returns>Null: the list is long enough, or the next promotion replaces it.</returns>
     public static ReasonedEvent? AtApply(DatabaseState database, bool isAlways, int needed) =>
         isAlways && database is { AwaitsPrimary: false, IsStopped: false } && database.List.IsShorterThan(needed)

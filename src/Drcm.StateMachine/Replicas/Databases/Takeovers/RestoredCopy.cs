@@ -8,12 +8,12 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// refuse the replacement while the database runs, or while the other node may be a primary.</summary>
 public static class RestoredCopy
 {
-    /// <summary>The timeline whose history has the data as they were at that time.</summary>
+    /// <summary>The timeline of that time: the one that a later restore ended, or the present one.</summary>
     public static int TimelineAt(DatabaseState database, DatabaseView view, DateTimeOffset time) =>
         database.Restores.FirstOrDefault(left => time < left.Until)?.Timeline ?? Present(database, view);
 
-    /// <summary>The highest timeline in use. Restored data need a higher one, because the WAL archive would mix two
-    /// timelines with one number.</summary>
+    /// <summary>The highest timeline in use. Restored data need a higher one, or the WAL archive would mix two
+    /// timelines with one number. Each promotion begins one, unless it only records a restore or an upgrade.</summary>
     public static int HighestTimeline(DatabaseState database, DatabaseView view) =>
         view
             .Copies.Select(replica => replica.Report.End.Timeline)
@@ -21,8 +21,7 @@ public static class RestoredCopy
             .Append(database.Last.From.Timeline)
             .Max();
 
-    /// <summary>Why a restore is refused, as a sentence; null: restored data may replace the database when it has
-    /// stopped.</summary>
+    /// <summary>Why a restore is refused, as a sentence; null: it is allowed once the database has stopped.</summary>
     public static string? WhyNot(DatabaseState database, DatabaseView view) =>
         view.IsMaintained ? $"{database.FullName} is in maintenance; see drcm maintenance off"
         : view.IsAlone || database.IsInDoubt

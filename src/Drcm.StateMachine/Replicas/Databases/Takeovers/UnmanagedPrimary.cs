@@ -18,11 +18,10 @@ internal static class UnmanagedPrimary
             ? new ReasonedEvent(new DatabaseListChanged(database.Name, database.ListAt, SyncList.Nobody), finding)
             : null;
 
-    /// <summary>A clause that describes it; null: the last primary has not run in that way since its
-    /// promotion.</summary>
+    /// <summary>A clause that reports such a run of the last primary; null: none since its promotion.</summary>
     public static string? Finding(DatabaseState database, DatabaseView view) =>
         view.Of(database.Last.Node) is { WasUnmanaged: true, Role: not ReplicaRole.Primary } report
-        // A copy that becomes stray gets a new name, and forgets its promotion.
+        // Data that have left the logged history get a new name and forget their promotion, so accept another name.
         && (report.Used == database.Last.At || report.Copy != database.Last.Copy)
             ? $"{database.Server} on {database.Last.Node} was made a primary by hand, "
                 + $"so the replicas of {database.FullName} may lack acknowledged rows"

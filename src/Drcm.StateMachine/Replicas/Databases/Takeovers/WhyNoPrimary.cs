@@ -9,8 +9,7 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// possible.</remarks>
 internal static class WhyNoPrimary
 {
-    /// <summary>The explanation. If cm.cfg has dropped a node that is still needed, it begins with how to undo
-    /// that.</summary>
+    /// <summary>The explanation, preceded by the remedy if cm.cfg has dropped a node that is still needed.</summary>
     /// <param name="listed">The nodes of the database.</param>
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
@@ -21,8 +20,7 @@ internal static class WhyNoPrimary
                 + $"so list it again or use drcm config rollback; {why}";
     }
 
-    /// <summary>Why the database has no primary, with the remedy; null: a primary serves, or appears without
-    /// help.</summary>
+    /// <summary>Why there is no primary, with the remedy; null: one serves, or will without help.</summary>
     public static string? Of(DatabaseState database, DatabaseView view)
     {
         var why = database.AwaitsPrimary ? "its former primary has stopped" : BeginTakeover.WhyReplaced(database, view);
@@ -48,6 +46,7 @@ internal static class WhyNoPrimary
         }
         if (database.IsJustRestored && !UpNodesHaveAllCommits(database, view))
         {
+            // An upgrade of PostgreSQL is recorded like a restore, but empties Restores.
             return database.Restores.IsEmpty
                 ? $"{name} waits for the upgraded data on {lastPrimary}; if that node is lost, "
                     + "the manual has the way back"
@@ -114,6 +113,7 @@ internal static class WhyNoPrimary
             view.WithoutCopy.Contains(node)
             || view.Of(node) is { Copied: not null } or { End.Timeline: 0, IsHung: false }
         );
+        // A history that begins with a loss, but not with a restore, may have begun with an upgrade.
         var mayBeUpgraded = database.Restores.IsEmpty && database.Promotions[0] == database.Loss;
         return view.Up.IsEmpty || !hasNoCompleteCopy
             ? ""
