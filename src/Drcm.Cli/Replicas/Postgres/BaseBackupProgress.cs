@@ -6,9 +6,9 @@ namespace Drcm.Cli.Replicas.Postgres;
 
 /// <summary>Shows the progress of the base backups after <c>drcm postgres init</c>. Polls the status until every node
 /// that answered during planning has the data.</summary>
-/// <remarks><c>IsAwaited</c> marks a synchronous replica; a remote replica never becomes one. A neighbour is a replica
-/// at the primary's site, for which commits wait only in place of those at other sites. <c>Copied</c> is the percentage
-/// of a running base backup. The cluster withdraws the initialisation if the first primary fails.</remarks>
+/// <remarks><c>IsAwaited</c> marks a synchronous replica; a remote replica (no automatic takeover) never is one. A
+/// neighbour is at the primary's site, and is synchronous only in place of replicas at other sites. <c>Copied</c> is a
+/// running base backup's percentage. The cluster withdraws the initialisation if the first primary fails.</remarks>
 internal sealed class BaseBackupProgress(Terminal terminal, ControlClient client, PostgresPlan plan)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);

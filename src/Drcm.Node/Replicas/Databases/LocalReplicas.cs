@@ -33,8 +33,7 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     /// <summary>The servers of each kind of database. Filled before the first <see cref="Follow"/>.</summary>
     public Dictionary<ResourceKind, IDatabaseServers> Servers { get; } = [];
 
-    /// <summary>Stops primaries that are cut off, and is disposed of with this object. Null: a primary runs on without
-    /// a lease.</summary>
+    /// <summary>Stops primaries that are cut off; null: they run on. Disposed of with this object.</summary>
     public IPrimaryWatch? Watch { get; init; }
 
     /// <summary>Receives the reports of all replicas, and their lasting problems.</summary>
@@ -208,7 +207,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                 continue;
             _replicas.Remove(id);
             _pendingStops.RemoveAll(e => e.IsCompleted);
-            // Only a major upgrade lets a database continue in another PostgreSQL cluster.
+            // Only a major upgrade lets a database continue in another PostgreSQL cluster. It begins a new history,
+            // which sets Loss. The old replica then only ends its loop: a stop would remove the stored state.
             if (row is not null && _state.Databases.GetValueOrDefault(id.Nickname)?.Loss is not null)
                 disposalsForUpgrade[id] = Task.Run(() => replica.DisposeAsync().AsTask());
             else

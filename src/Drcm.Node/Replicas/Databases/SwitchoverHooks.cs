@@ -42,8 +42,8 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
     /// <summary>The promotion and the command for which <c>after_move</c> was last scheduled.</summary>
     private (Promotion, string)? _scheduledFor;
 
-    /// <summary>Sends the replicated directories of the database's group to the target, while clients are still served.
-    /// The result is why the switchover has to wait, or null.</summary>
+    /// <summary>Sends the replicated directories of the database's group to the next primary. <c>PrimarySwitchover</c>
+    /// calls it while clients are still served. The result is why the switchover has to wait, or null.</summary>
     public Func<CancellationToken, Task<string?>> PushFiles { get; init; } = _ => Task.FromResult<string?>(null);
 
     /// <summary>Why <c>after_move</c> fails, with the remedy; null: it does not.</summary>
@@ -120,8 +120,8 @@ internal sealed class SwitchoverHooks(NodeId self, TimeProvider time, Action<str
         }
     }
 
-    /// <summary>Runs <c>before_move</c> for a stop that a job is about to request. Nothing has to follow:
-    /// <c>after_move</c> runs for the next primary, or after <see cref="ReachTimeout"/> without such a stop.</summary>
+    /// <summary>Runs <c>before_move</c> before a job, such as an upgrade, stops the database. <c>after_move</c> then
+    /// runs by itself: for the next primary, or after <see cref="ReachTimeout"/> if the stop never comes.</summary>
     /// <exception cref="OperationCanceledException">Cancelled. <c>after_move</c> runs at once.</exception>
     public async Task PauseForStopAsync(CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <summary>Finds a PostgreSQL cluster by its name in Debian's layout (<c>17/main</c>) or by its data directory. cm.cfg
 /// gives only that name; drcm needs the paths, version, owner and port to run the server.</summary>
 /// <param name="debian">The directory with the settings of Debian's clusters.</param>
-/// <param name="programs">The option of that name; empty: the programs are those of the distribution.</param>
+/// <param name="programs">The folder of PostgreSQL's programs, as cm.cfg sets it; empty: the distribution's.</param>
 internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian, string programs = "")
 {
     public const string Debian = "/etc/postgresql";
@@ -156,7 +156,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian, stri
             ? Path.TrimEndingDirectorySeparator(programs)
             : throw new DatabaseException($"{programs} has no PostgreSQL; install it, or correct programs in cm.cfg");
 
-    /// <summary>Root does not run these programs, because they may belong to the account.</summary>
+    /// <summary>The version of the programs that cm.cfg names. They run as the owner, who may alter them.</summary>
     private async Task<int> NamedVersionAsync(Account owner, CancellationToken cancellationToken)
     {
         var build = new DatabasePrograms(new DatabaseFiles("", "", Named(), 0, owner, ""));
@@ -171,6 +171,7 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian, stri
             .Select(word => int.TryParse(string.Concat(word.TakeWhile(char.IsAsciiDigit)), out var v) ? v : 0)
             .FirstOrDefault(v => v > 0);
 
+    /// <summary>Skips the last place, <c>/usr/bin</c>, which would match every version.</summary>
     private static int? NewestInstalled() =>
         Enumerable
             .Range(OldestVersion, VersionsMax)

@@ -1,8 +1,8 @@
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>Follows the option <c>programs</c> while a server runs, so that a change needs no restart of the daemon.
-/// The former folder stays in use until the new one has proved to have the major version of the data.</summary>
-/// <param name="found">The files, as they were found with <paramref name="first"/>.</param>
+/// <summary>Follows the option <c>programs</c> of cm.cfg, the folder of PostgreSQL's programs, so that a change needs
+/// no restart of the daemon. A new folder is used only once it has proved to have the data's major version.</summary>
+/// <param name="found">The cluster's files, as found when the option had the value <paramref name="first"/>.</param>
 /// <param name="named">The present value of the option.</param>
 internal sealed class ProgramChoice(DatabaseFiles found, string first, Func<string> named)
 {

@@ -49,8 +49,8 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         [
             .. tablespaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{suffix}")),
         ];
-        // drcm deletes only folders whose recorded path and inode still match. The WAL and tablespace folders are
-        // recorded as parts of the new data, so they cannot be deleted once the swap has moved those.
+        // The WAL and tablespace folders are recorded as parts of the new data, and are deleted only with that folder.
+        // After the swap, its recorded path and inode no longer match, so no cleanup deletes the parts in use.
         context.Folders.Record(data, until: null, wal is null ? tablespaceFolders : [wal, .. tablespaceFolders]);
         string[] arguments =
         [
@@ -100,6 +100,7 @@ internal sealed partial class BaseBackup(ReplicaContext context)
             ?? (walDisk is { IsMountPoint: false } ? walDisk.UserFile : null);
         if (unsavedUserFile is not null && former.Fate != DataFate.SetAside)
             former = FormerData.Kept($"they contain {Path.GetFileName(unsavedUserFile)}, which is not PostgreSQL's");
+        // The swap needs a permit. Only an older state of the primary's data is logged as verified to be expendable.
         var permit =
             former.Fate == DataFate.Older
                 ? context.Safety.Verified(context.Subject, _files.Data, former.Why)

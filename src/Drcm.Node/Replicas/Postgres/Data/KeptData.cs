@@ -124,8 +124,7 @@ internal static partial class KeptData
         }
     }
 
-    /// <summary>Why something that is set aside must not be deleted; null: it may be, or it is not of PostgreSQL.
-    /// </summary>
+    /// <summary>Why a kept folder must not be deleted; null: it may be, or it is not PostgreSQL's.</summary>
     /// <param name="live">The data directories of this node. Somebody may have put kept data back into use.</param>
     public static string? WhyNeeded(DataSafety safety, IEnumerable<string> live, string path)
     {
@@ -136,7 +135,7 @@ internal static partial class KeptData
             return $"{path} belongs to root; delete it yourself";
         if (Postmaster.Processes(path).Any())
             return $"PostgreSQL runs on {path}; stop it";
-        // The node may not have found its copy yet.
+        // "live" lacks a data directory that the node has not found yet, so derive it from the kept folder's name.
         if (FormerDataSuffix().Match(item.Path) is { Success: true } ending)
             live = live.Append(item.Path[..ending.Index]);
         var real = $"{FileFacts.RealPath(path)}/";
@@ -147,7 +146,7 @@ internal static partial class KeptData
             : null;
     }
 
-    /// <summary>A data directory, its WAL and its tablespaces, without links.</summary>
+    /// <summary>The paths of a data directory, its WAL and its tablespaces, with symbolic links resolved.</summary>
     public static IEnumerable<string> PlacesOf(string data) =>
         TablespaceLink
             .In(data)

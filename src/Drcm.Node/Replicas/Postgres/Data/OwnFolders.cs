@@ -6,20 +6,20 @@ using Drcm.Node.Resources.Mounts;
 namespace Drcm.Node.Replicas.Postgres.Data;
 
 /// <summary>Creates, records and deletes drcm's working folders beside a database. Deletes only those that are recorded
-/// in the spool, by path and inode. Data that must be kept are never among them: see <see cref="KeptData"/>.
-/// Thread-safe.</summary>
+/// in drcm's state directory, by path and inode. Data that must be kept are never among them: see
+/// <see cref="KeptData"/>. Thread-safe.</summary>
 /// <param name="record">Path of a file with a line for each folder: inode, birth time, expiry and path; then the same
 /// for its parts (WAL and tablespaces on other disks).</param>
 /// <param name="deleted">Receives each deleted folder with former data.</param>
 internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder> deleted)
 {
-    /// <summary>Most lines that wait for a disk, which may never return.</summary>
+    /// <summary>Only this many of the newest lines may stay for an unmounted disk, which may never return.</summary>
     private const int UnmountedMax = 64;
 
     private readonly Lock _lock = new();
 
-    /// <summary>Where the links of the present data lead. A folder that contains such a target is not deleted, because
-    /// somebody may have copied kept data back.</summary>
+    /// <summary>The live data's WAL and tablespace links. A folder that such a link leads into is not deleted,
+    /// because somebody may have copied kept data back.</summary>
     public Func<IEnumerable<string>> Linked { get; init; } = () => [];
 
     /// <summary>The recorded folders that are still there, the oldest first.</summary>
@@ -49,7 +49,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     }
 
     /// <summary>Makes an empty folder for the owner of the data.</summary>
-    /// <param name="until">When it is set aside; null: it is deleted when the work has ended.</param>
+    /// <param name="until">See <c>OwnFolder.Until</c>.</param>
     /// <returns>The path, with a number if the name is taken.</returns>
     /// <exception cref="IOException">It cannot be made or recorded.</exception>
     public string Make(string path, DateTimeOffset? until = null)
@@ -61,7 +61,7 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     }
 
     /// <summary>Records a folder that drcm has put there.</summary>
-    /// <param name="until">When it is set aside; null: it is deleted when the work has ended.</param>
+    /// <param name="until">See <c>OwnFolder.Until</c>.</param>
     /// <param name="parts">WAL and tablespaces of these data on other disks. They are deleted with the data, and only
     /// with them.</param>
     /// <exception cref="IOException">Not recorded: it is never deleted.</exception>
@@ -135,7 +135,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
 }
 
 /// <summary>A recorded folder. Inode and birth time distinguish it from a later folder with the same path.</summary>
-/// <param name="Until">When it is set aside; null: it is deleted when the work has ended.</param>
+/// <param name="Until">For restored data: the time after which <c>KeptData</c> takes them over, and keeps them for an
+/// operator. Null: the folder is deleted when the work has ended.</param>
 internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeOffset? Until)
 {
     /// <summary>Its WAL and tablespaces, as far as they are elsewhere.</summary>
@@ -144,8 +145,7 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     public bool IsThere =>
         FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
-    /// <summary>Whether the folder has data of a database, so that its deletion is reported; false: it is only a
-    /// working folder.</summary>
+    /// <summary>Whether the folder has data of a database, so that its deletion is reported.</summary>
     public bool HasFormerData =>
         Until is not null
         || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);

@@ -19,8 +19,7 @@ internal sealed class ReplaceConsent(string stateFilePath, TimeProvider time)
     private const string Reinit = "reinit";
     private const int FingerprintChars = 16;
 
-    /// <summary>How long a consent is valid. The command may have failed after it, and the operator will have forgotten
-    /// it by then.</summary>
+    /// <summary>How long a consent is valid. One that a failed command has left must not surprise anybody.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromDays(1);
 
     private readonly string _path = $"{stateFilePath}@agreed";
@@ -55,8 +54,8 @@ internal sealed class ReplaceConsent(string stateFilePath, TimeProvider time)
     /// <exception cref="IOException">The consent still counts.</exception>
     public void Forget() => DurableFile.Delete(_path);
 
-    /// <summary>Whether <c>drcm node join</c> has just asked about that cluster. True at most once, so that the consent
-    /// covers only the data that the node finds first.</summary>
+    /// <summary>Whether <c>drcm node join</c> has got the consent for that PostgreSQL cluster. True at most once, so
+    /// that it covers only the data that the node finds first.</summary>
     /// <exception cref="IOException">The spool cannot be written.</exception>
     public bool TakeJoin(string cluster)
     {

@@ -32,8 +32,7 @@ internal sealed record ReplicaContext(
     /// <summary>Names the database for <see cref="Safety"/>.</summary>
     public string Subject => new ResourceId(ResourceKind.Postgres, Database).ToString();
 
-    /// <summary>The daemon's keeper of former data. Without a daemon, its record is beside the replica's state
-    /// file.</summary>
+    /// <summary>Keeps replaced data. The default, without a daemon, has its record beside the state file.</summary>
     public DataSafety Safety
     {
         get => LazyInitializer.EnsureInitialized(ref field, () => new(Path.GetDirectoryName(StateFile.Path)!));
@@ -43,7 +42,7 @@ internal sealed record ReplicaContext(
     /// <summary>An operator's stored consent to replace an unrelated database in the data directory.</summary>
     public ReplaceConsent ReplaceConsent => new(StateFile.Path, Time);
 
-    /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
+    /// <summary>The folders of other databases and replicated directories, which a restore must not use.</summary>
     public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);
 
     public OwnFolders Folders =>
@@ -61,6 +60,7 @@ internal sealed record ReplicaContext(
     public SettingsFile Settings =>
         LazyInitializer.EnsureInitialized(ref field, () => new($"{StateFile.Path}@settings"));
 
+    /// <summary>Recognises a data directory that was never used, and so need not be kept when replaced.</summary>
     public UnusedCluster Unused { get; } = new();
 
     public IdleReceiver Receiver { get; } = new();
@@ -80,6 +80,7 @@ internal sealed record ReplicaContext(
     /// <summary>The option <c>backup_max_hours</c> that cm.cfg has now; 0: none.</summary>
     public Func<int> BackupMaxHours { get; init; } = () => 0;
 
+    /// <summary>The replication slots that cm.cfg wants for the users' own consumers, such as Barman.</summary>
     public Func<WantedSlots> Slots { get; init; } = () => WantedSlots.None;
 
     /// <summary>No other node is listed for the database. The primary then tries new settings itself, instead of
@@ -92,8 +93,7 @@ internal sealed record ReplicaContext(
     /// <summary>Receives the path of each folder with former data that was deleted.</summary>
     public Action<string> Deleted { get; init; } = _ => { };
 
-    /// <summary>Receives why this node's data no longer count in takeovers (they have left the cluster's history), as
-    /// what follows "the copy" in a sentence.</summary>
+    /// <summary>Receives why this node's data no longer count in takeovers, as words that follow "the copy".</summary>
     public Action<string> SetAside { get; init; } = _ => { };
 
     /// <summary>Whether the log has a node as down, or no longer has it.</summary>
@@ -121,11 +121,11 @@ internal sealed record ReplicaContext(
 
     public Func<ImmutableArray<ClientAddress>> Clients { get; init; } = () => [];
 
-    /// <summary>Each replica needs a slot (<see cref="ReplicaSlots"/>): commits wait for several, or they copy logical
-    /// slots.</summary>
+    /// <summary>Whether each replica needs a replication slot (<see cref="ReplicaSlots"/>). That is so if commits wait
+    /// for several replicas, or if the replicas copy logical slots.</summary>
     public Func<bool> HasSlots { get; init; } = () => false;
 
-    /// <summary>The replica has to reconnect, through a slot.</summary>
+    /// <summary>The replica needs a slot, but its stored name marks it as having none. It has to reconnect.</summary>
     public bool LacksSlot => HasSlots() && !ReplicaName.HasSlot(StateFile.Stored.Name);
 
     private void ReportDeletion(OwnFolder folder)
