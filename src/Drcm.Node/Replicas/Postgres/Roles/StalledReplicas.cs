@@ -4,16 +4,16 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Finds, on the primary, the replicas that have stopped confirming WAL, so that the leader can remove them
-/// from the synchronous replicas. A replica whose receiver or disk hangs still reports that it streams. Commits could
-/// wait for it forever. The list is <c>synchronous_standby_names</c>.</summary>
+/// from the list of synchronous replicas. A replica whose receiver or disk hangs still reports that it streams. Commits
+/// could wait for it forever.</summary>
 internal sealed class StalledReplicas
 {
     /// <summary>How long a stalled replica without a connection is remembered. By then, it no longer reports that it
     /// streams.</summary>
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
-    /// <summary><c>Estimated</c> is the part of <c>UnconfirmedFor</c> before the poll that saw the last
-    /// confirmation.</summary>
+    /// <summary>Each replica's last confirmed position, and the age of that confirmation. <c>Estimated</c> is the part
+    /// of that age that is guessed (<c>ConfirmationAge</c>). It counts towards stalled, but not towards late.</summary>
     private readonly Dictionary<string, (long Flushed, TimeSpan UnconfirmedFor, TimeSpan Estimated)> _replicas = [];
 
     /// <summary>How much longer each replica counts as late.</summary>
@@ -29,7 +29,7 @@ internal sealed class StalledReplicas
     public ImmutableArray<string> Late => [.. _lateTimeLeft.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
     /// <summary>Counts these replicas as stalled until they confirm more, or have all WAL. A daemon that starts beside
-    /// a running primary does not know why they are missing from the list.</summary>
+    /// a running primary calls it for the replicas that commits do not wait for: they may have stalled.</summary>
     public void Doubt(IEnumerable<KeyValuePair<string, long>> flushed)
     {
         foreach (var (replica, position) in flushed)
@@ -43,7 +43,7 @@ internal sealed class StalledReplicas
     /// <param name="elapsed">Time since the last call.</param>
     /// <param name="primaryWalEnd">End of the primary's flushed WAL.</param>
     /// <param name="flushed">What each connected replica has confirmed.</param>
-    /// <returns>The stalled replicas. They stay so outside of the list, until they confirm something.</returns>
+    /// <returns>The stalled replicas. One that leaves the list stays stalled until it confirms more WAL.</returns>
     public ImmutableArray<string> After(
         TimeSpan elapsed,
         TimeSpan hangTimeout,

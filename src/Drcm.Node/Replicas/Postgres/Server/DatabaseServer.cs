@@ -8,8 +8,7 @@ namespace Drcm.Node.Replicas.Postgres.Server;
 /// the replicated log may make it a primary (rule 1 of docs/internals/postgres.md).</summary>
 internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice = null)
 {
-    /// <summary>The most attempts of one start. Each may find another of the <see cref="ServerLimits"/> raised in the
-    /// WAL.</summary>
+    /// <summary>The most attempts of one start. Each may replay WAL that needs higher <c>ServerLimits</c>.</summary>
     private const int AttemptsMax = 8;
 
     private const int SigHup = 1;
@@ -17,14 +16,13 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     private const int SigQuit = 3;
     private const int SigCont = 18;
 
-    /// <summary>SIGSTOP for the main process: existing sessions go on, and no new one begins.</summary>
+    /// <summary>SIGSTOP for the main process in a switchover: open sessions continue, and no new one begins.</summary>
     internal const int Halt = 19;
 
     /// <summary>The timeout of a start. It is long, because after a crash the server first replays its WAL.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromHours(1);
 
-    /// <summary>How long the postmaster gets to kill its remaining processes after SIGQUIT. Then drcm kills
-    /// them.</summary>
+    /// <summary>How long the postmaster gets to end its processes after SIGQUIT. Then drcm kills them.</summary>
     private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(6);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
@@ -64,6 +62,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             if (TablespaceLink.WhyLacking(files) is { } why)
                 throw new DatabaseException(why);
             await RemoveLeftoversAsync(cancellationToken);
+            // drcm's slots belong on the primary. On a replica, they would only keep WAL.
             ReplicaSlots.RemoveAll(files);
         }
         WriteStandbySignal();
@@ -159,7 +158,7 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
     }
 
-    /// <summary>Ends <see cref="Halt"/>.</summary>
+    /// <summary>Ends <see cref="Halt"/>. A halted process also needs this to act on a signal to stop.</summary>
     /// <param name="server">The main process.</param>
     internal static void LetClientsIn(int server) => _ = Posix.Kill(server, SigCont);
 

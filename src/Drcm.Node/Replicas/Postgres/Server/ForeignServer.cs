@@ -20,7 +20,8 @@ internal sealed class ForeignServer(ReplicaContext context, DatabaseServer serve
         if (running.Unit() is { } unit)
             await DistributionUnit.MaskAsync(context, unit, cancellationToken);
         await PrepareStopAsync(running, cancellationToken);
-        // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
+        // If another node was promoted last, a primary without user data is an unrelated, empty cluster. Its orderly
+        // stop would archive a WAL segment under a name that the real database uses too.
         if (
             running.IsPrimary
             && order.History is [.., var last]

@@ -10,8 +10,7 @@ internal static class LockedCatalog
     /// <summary>With this setting, the server accepts no session until it is promoted.</summary>
     public const string NoSessions = "hot_standby=off";
 
-    /// <summary>Time between checks for a waiting session. Detaching a replica usually takes only
-    /// milliseconds.</summary>
+    /// <summary>Time between checks for a waiting session. The watched work usually ends before the first.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Finds exclusive locks on system catalogs. User objects begin at OID 16384, and shared catalogs have
@@ -21,7 +20,8 @@ internal static class LockedCatalog
           and database in (0, (select oid from pg_database where datname = current_database()))
         """;
 
-    /// <summary>An old session may answer from its caches, and only wait at the promotion.</summary>
+    /// <summary>Asks the server for such a lock. <c>WatchAsync</c> alone can miss it: a session that is already open
+    /// may answer from its caches, and would first wait at the promotion.</summary>
     /// <exception cref="DatabaseException">A system catalog is locked, or the server does not answer.</exception>
     public static async Task RefuseIfLockedAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
@@ -29,9 +29,8 @@ internal static class LockedCatalog
             throw Locked();
     }
 
-    /// <summary>Runs the work, and passes on what it throws.</summary>
-    /// <exception cref="DatabaseException">The work was cancelled, because a local session waits for a
-    /// lock.</exception>
+    /// <summary>Runs the work, and cancels it if a process title shows a local session that waits for a lock.</summary>
+    /// <exception cref="DatabaseException">A session waits. The work's own exceptions are passed on too.</exception>
     public static async Task<T> WatchAsync<T>(
         DatabaseFiles files,
         Func<CancellationToken, Task<T>> start,

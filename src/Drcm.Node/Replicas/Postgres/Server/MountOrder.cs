@@ -6,8 +6,9 @@ using Drcm.Node.Resources.Mounts;
 namespace Drcm.Node.Replicas.Postgres.Server;
 
 /// <summary>Tells systemd to unmount the disks of a database only after PostgreSQL has stopped, when the host shuts
-/// down. Without that, a mount with <c>nofail</c> is ordered against nothing.</summary>
-/// <remarks>The order lasts until the next boot, which must not wait for a missing disk.</remarks>
+/// down. Otherwise systemd may unmount a disk with <c>nofail</c> while PostgreSQL still runs.</summary>
+/// <remarks>It starts a unit for each mount, which does nothing but set that order. The units are not enabled, because
+/// the next boot must not wait for a missing disk.</remarks>
 /// <param name="ownUnit">The systemd unit in which this daemon runs; empty: none.</param>
 /// <param name="run">Runs a command. Does not throw if it fails.</param>
 internal sealed class MountOrder(DatabaseFiles files, string ownUnit, Func<ImmutableArray<string>, Task> run)

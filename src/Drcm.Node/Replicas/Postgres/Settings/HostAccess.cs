@@ -15,7 +15,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     private const int FirstWithInclude = 16;
 
     /// <summary>A query for the number of lines that drcm puts before its copy of the administrator's file. Messages
-    /// subtract it, so that they name the line in the original.</summary>
+    /// subtract it, so that they name the line in the original. It adds 3 fixed lines (the comment, <c>local</c> and an
+    /// empty one), the lines for the nodes, and those of cm.cfg.</summary>
     public const string OwnLines = $"""
         select 3 + count(*) + concat('0', current_setting('{SharedSettings.AccessCountName}', true))::int
         from pg_hba_file_rules
@@ -64,7 +65,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
                     $"@{Path.GetDirectoryName(files.Access)}/"
                 );
 
-    /// <summary><c>@FILE</c> with names. PostgreSQL looks for it beside the file that refers to it.</summary>
+    /// <summary>The <c>@</c> of a relative <c>@FILE</c>, which lists users or databases. PostgreSQL looks for it beside
+    /// the file that refers to it, so drcm's copy needs the full path.</summary>
     [GeneratedRegex(@"(?<=[\s,])@(?=[^/\s])", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex Reference();
 }

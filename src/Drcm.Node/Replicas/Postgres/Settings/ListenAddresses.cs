@@ -29,8 +29,8 @@ internal sealed record ListenAddresses(ImmutableArray<string> Names, string Plac
             : $"add {address} to listen_addresses in {Place} and restart PostgreSQL, or no replica connects";
 
     /// <summary>Checks that the server listens where clients connect. PostgreSQL binds its addresses only at its start.
-    /// A floating address comes later, so it does not help to list it, unless the kernel lets programs bind foreign
-    /// addresses.</summary>
+    /// A floating address comes later, so listing it helps only with <c>ip_nonlocal_bind</c>. An unlisted address is a
+    /// problem only if no other service could be its purpose (<c>IsCertain</c>).</summary>
     /// <returns>The remedy; null: clients can connect.</returns>
     public string? WhyNoClients(IEnumerable<ClientAddress> addresses) =>
         addresses.FirstOrDefault(a => !HasAll(a.Address) && (Has(a.Address) ? !MayBindForeign(a.Address) : a.IsCertain))

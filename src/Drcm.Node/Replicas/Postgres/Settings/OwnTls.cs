@@ -31,8 +31,8 @@ internal static class OwnTls
         }
         catch (DatabaseException e) when (!e.IsTimeout)
         {
-            // An error of the server comes after the handshake.
-            // A switchover on a node of a082b0a6 looks for exactly these words.
+            // An error that PostgreSQL itself sends comes after the TLS handshake, so TLS works.
+            // Keep the words: nodes with the earlier drcm release a082b0a6 look for them before a switchover.
             return e.InnerException is PostgresException ? null : $"no standby can connect to it: {e.Message}";
         }
     }

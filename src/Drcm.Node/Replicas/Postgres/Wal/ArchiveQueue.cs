@@ -22,7 +22,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <summary>The files that wait.</summary>
     public WalEnd[] Waiting() => FilesWithStatus(Ready);
 
-    /// <summary>The first file that the primary on this timeline has not archived.</summary>
+    /// <summary>The first file that the primary on this timeline has not archived. If none waits and no segment is
+    /// done, the position is 1: after the timeline's history file, and before its segments.</summary>
     public WalEnd Next(int timeline) =>
         Waiting() is [_, ..] waiting
             ? waiting.Min()
@@ -36,8 +37,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     public int LastHistory(int timeline) =>
         Waiting().Where(f => f.Position == 0).Select(f => f.Timeline - 1).Append(timeline).Min();
 
-    /// <summary>The complete files from one on, in order. The segment in which a timeline was left belongs to the next
-    /// one.</summary>
+    /// <summary>The history files and complete segments from <c>first</c> to the last fork. The segment that contains a
+    /// fork belongs to the next timeline. PostgreSQL never uses segment 0.</summary>
     /// <param name="forks">Where each timeline was left.</param>
     public IEnumerable<WalEnd> From(WalEnd first, ImmutableArray<WalEnd> forks)
     {

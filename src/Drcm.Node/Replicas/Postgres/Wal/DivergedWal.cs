@@ -10,8 +10,8 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 /// has confirmed its commits, but somebody may ask for them: a client that cancels the wait gets no error.</summary>
 internal sealed class DivergedWal(ReplicaContext context)
 {
-    /// <summary>Copies the segments of this timeline from the fork to the end into a folder beside the data. Later ones
-    /// are recycled, and have old WAL.</summary>
+    /// <summary>Copies the segments of the fork's timeline, from the fork to the end, into a folder beside the data.
+    /// Files after the end only wait to be reused, and contain old WAL.</summary>
     /// <param name="evidence">A clause: the primary has every acknowledged commit.</param>
     /// <exception cref="IOException">Not stored.</exception>
     public void Save(WalEnd fork, WalEnd end, string evidence)
@@ -27,7 +27,7 @@ internal sealed class DivergedWal(ReplicaContext context)
         var why = $"it is WAL that the primary lacks, and {evidence}";
         // Schedules the folder's deletion before it exists. The second call records its size.
         context.Safety.Retire(context.Subject, folder, why);
-        // An earlier attempt has left some.
+        // Segments that an earlier attempt has copied need no more room.
         var bytes = segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length);
         if (DataSafety.WhyNoRoom(Path.GetDirectoryName(folder)!, bytes) is { } full)
             throw new IOException(full);
@@ -51,7 +51,6 @@ internal sealed class DivergedWal(ReplicaContext context)
         DurableFile.FlushDirectory(folder);
     }
 
-    /// <summary>Whether a segment has WAL between the fork and the end.</summary>
     private static bool IsBetween(FileInfo segment, WalEnd fork, WalEnd end)
     {
         var (timeline, start) = WalSegments.StartOf(segment.Name, segment.Length);

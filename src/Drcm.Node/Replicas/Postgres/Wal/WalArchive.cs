@@ -6,24 +6,21 @@ namespace Drcm.Node.Replicas.Postgres.Wal;
 
 /// <summary>Keeps the WAL archive complete across takeovers. PostgreSQL treats all WAL that a replica receives as
 /// archived, and a former primary archives nothing more. So each primary publishes its progress as an
-/// <see cref="ArchiveMark"/>, and the next primary queues the files from that mark on
-/// (docs/internals/postgres.md).</summary>
+/// <see cref="ArchiveMark"/>. The next primary queues the files from there on (docs/internals/postgres.md).</summary>
 /// <remarks>The queue is the set of <c>.ready</c> files in <c>archive_status</c>. A mark has the log index of its
 /// primary's promotion (<c>At</c>), the first file not known to be archived (<c>Waiting</c>), and how many files may
 /// have been archived since (<c>Unsure</c>). <c>Doubtful</c> is the last such file of the former primary. The archive
 /// may lack WAL before the timeline <c>GapBefore</c>. <c>History</c> lists the promotions.</remarks>
 internal sealed class WalArchive(ReplicaContext context)
 {
-    /// <summary>How many files a primary that is cut off may have archived after its last mark: 1 GB with segments of
-    /// the usual size.</summary>
+    /// <summary>How many files a primary that is cut off may have archived after its last mark: usually 1 GB.</summary>
     private const int UnreportedFilesMax = 64;
 
     /// <summary>The queue length that is normal in a busy database, and never counts as a backlog.</summary>
     private const int NormalQueueLength = 4;
 
-    /// <summary>Reads <c>wal_keep_size</c>, and the file that the archive has refused last since the server started,
-    /// unless one was archived afterwards. No row: <c>archive_mode</c> is not <c>on</c>, so drcm has nothing to
-    /// do.</summary>
+    /// <summary>Reads the file whose archiving has failed since the last success and the server's start, and
+    /// <c>wal_keep_size</c>. No row: <c>archive_mode</c> is not <c>on</c>, so drcm has nothing to do.</summary>
     private const string ArchiverQuery = """
         select case when last_failed_time > greatest(last_archived_time, pg_postmaster_start_time())
             then last_failed_wal end,
@@ -180,8 +177,8 @@ internal sealed class WalArchive(ReplicaContext context)
         _queue.Add(Unarchived(order, mark));
     }
 
-    /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if
-    /// they were queued.</summary>
+    /// <summary>Stores the first mark of this primary, with a gap if an unarchived file is missing here. That is known
+    /// only after the promotion, because a replica removes old files even if they are queued.</summary>
     private void StoreFirstMark(ReplicaOrder order, ArchiveMark? formerMark)
     {
         var (promotion, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
@@ -219,7 +216,7 @@ internal sealed class WalArchive(ReplicaContext context)
         }
     }
 
-    /// <summary>The files between the mark and the newest promotion, in the order of the archiver.</summary>
+    /// <summary>The files from the mark to the newest promotion, in the archiver's order: history first.</summary>
     private IEnumerable<WalEnd> Unarchived(ReplicaOrder order, ArchiveMark mark)
     {
         var from = order.History[^1].From;
@@ -236,6 +233,7 @@ internal sealed class WalArchive(ReplicaContext context)
     {
         const string reason = "the archive has refused this WAL, and may not have all of it";
         var folder = KeptData.FolderFor(context, $"{KeptData.Unarchived}{timeline}");
+        // Records the folder before it is filled. The second call records its size.
         context.Safety.SetAside(context.Subject, folder, reason);
         context.Files.Owner.Do(() => DivergedWal.CopyDurably(Path.Combine(context.Files.Wal, refusedFile), folder));
         context.Safety.SetAside(context.Subject, folder, reason);
