@@ -9,8 +9,8 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>The steps that take PostgreSQL over before an order, shut it down, and give it back to the
-/// administrator.</summary>
+/// <summary>The steps that prepare PostgreSQL for an order (what the cluster log demands of this server), shut it down,
+/// and give it back to the administrator.</summary>
 internal sealed class ManagingSteps(
     ReplicaContext context,
     LocalSession local,
@@ -36,8 +36,8 @@ internal sealed class ManagingSteps(
         _hasRunAnOrder = true;
         // A server that was started without drcm's settings cannot carry out an order.
         await new ForeignServer(context, postgres.Server, maintenance).EndAsync(order, cancellationToken);
-        // Without new sessions, no list of synchronous replicas is proven and no switchover is made. The stop leads to
-        // a takeover.
+        // A primary that refuses new sessions can neither prove its list of synchronous replicas nor switch over.
+        // Stopping it leads to a takeover.
         var lostFiles = new LostFiles(context, maintenance, postgres);
         if (
             order is Serve or DemoteForSwitchover
@@ -68,8 +68,8 @@ internal sealed class ManagingSteps(
         upkeep.Archive.NoteStop();
     }
 
-    /// <summary>The data then count as foreign, because they may change before the node has this database again. An
-    /// unrelated database is not drcm's to stop: only drcm's own records go.</summary>
+    /// <summary>Stops the server, and removes drcm's settings and state. The data stay, but are no longer trusted: they
+    /// may change before the node has this database again. An unrelated database keeps running.</summary>
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         var isOwn = !otherDatabase.MayBeInDataDirectory;

@@ -7,8 +7,8 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres;
 
-/// <summary>Does the steps of the <see cref="ReplicaAgent"/> with PostgreSQL: its SQL, files and processes. Which step
-/// comes next is not its business.</summary>
+/// <summary>Carries out each step that the <see cref="ReplicaAgent"/> chooses, with PostgreSQL's SQL, files and
+/// processes. The agent decides the sequence; the type <c>Step</c> describes each step.</summary>
 internal sealed class PostgresEngine
 {
     private readonly ReplicaContext _context;
@@ -51,7 +51,7 @@ internal sealed class PostgresEngine
 
     private DatabaseFiles Files => _context.Files;
 
-    /// <exception cref="IOException">The memory cannot be read.</exception>
+    /// <exception cref="IOException">The state file, which is the agent's memory, cannot be read.</exception>
     public ReplicaFacts Observe()
     {
         var server = Server;

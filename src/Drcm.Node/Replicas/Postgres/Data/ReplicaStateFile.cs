@@ -5,8 +5,9 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Keeps the <see cref="StoredReplica"/> in a file of the spool. Each change is flushed before it
-/// counts.</summary>
+/// <summary>Keeps the <see cref="StoredReplica"/>, the replica's state that must survive a restart, in drcm's state
+/// directory. Each change is flushed before it counts. A copy is this node's data. The cluster log knows it by name, so
+/// a renamed copy is no longer trusted to have the commits that it has confirmed.</summary>
 /// <param name="node">This node. The names of its copies begin with its name.</param>
 internal sealed class ReplicaStateFile(string path, NodeId node)
 {
@@ -20,8 +21,8 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     public string Path => path;
 
-    /// <summary>The content of the file. The first use creates a missing file, with a new name; no later
-    /// one waits for a write.</summary>
+    /// <summary>The content of the file. The first read creates a missing file, with a new name for the copy. Later
+    /// reads never wait for a write.</summary>
     /// <exception cref="IOException">The file cannot be read, or a new one cannot be stored.</exception>
     public StoredReplica Stored
     {
@@ -55,7 +56,6 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     /// <exception cref="IOException">Not stored: the former state counts.</exception>
     public void StoreWalEnd(string copy, WalEnd end) => Change(state => state.Reaching(copy, end));
 
-    /// <summary>A name that no copy has had.</summary>
     public string NewName() => NewCopy().Name;
 
     /// <summary>Takes the name by which the log knows restored data.</summary>

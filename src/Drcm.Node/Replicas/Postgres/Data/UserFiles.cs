@@ -88,6 +88,7 @@ internal sealed class UserFiles(DatabaseFiles files)
             if (all.FirstOrDefault(e => e is DirectoryInfo { LinkTarget: not null }) is { } link)
                 return $"{link.FullName} is a link to a folder, which a rewind would fill from the primary; "
                     + "remove it, and use the path of that folder";
+            // If the data directory is a mount point, nothing can be renamed out of it.
             var isCopied = MountEntry.Within(files.Data).Contains(files.Data, StringComparer.Ordinal);
             if (all.FirstOrDefault(e => isCopied ? !CanCopy(e) : !CanMove(e)) is { } entry)
                 return $"{entry.FullName} cannot be saved before a rewind; move it out of the data directory, "
@@ -159,8 +160,7 @@ internal sealed class UserFiles(DatabaseFiles files)
         }
     }
 
-    /// <summary>Whether the entry can be moved, or else copied. Moving a folder needs permission to write to
-    /// it.</summary>
+    /// <summary>Whether the entry can be moved, or else copied. Only a writable folder can be moved.</summary>
     private bool CanMove(FileSystemInfo entry) =>
         entry is not DirectoryInfo { LinkTarget: null }
         || (IsOwners(entry) && entry.UnixFileMode.HasFlag(UnixFileMode.UserWrite))

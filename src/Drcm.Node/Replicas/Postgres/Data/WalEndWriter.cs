@@ -2,8 +2,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Stores the WAL positions that polls find in the background, so that no report of health waits for the disk
-/// of the spool. Of the positions that arrive during a write, only the newest is stored.</summary>
+/// <summary>Stores the server's WAL position, so that drcm notices if the data return to an older state. It writes in
+/// the background, so that no health report waits for the disk, and skips to the newest position.</summary>
 internal sealed class WalEndWriter(ReplicaStateFile file, TimeProvider time) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
@@ -16,7 +16,6 @@ internal sealed class WalEndWriter(ReplicaStateFile file, TimeProvider time) : I
     /// <summary>Why the last write has failed; null: it has not.</summary>
     public string? Problem => _problem;
 
-    /// <summary>How long the present write has been waiting.</summary>
     public TimeSpan WaitsFor => _wait.Lasted;
 
     /// <summary>How long the polls have found the same position.</summary>

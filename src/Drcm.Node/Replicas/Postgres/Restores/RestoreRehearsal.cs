@@ -5,8 +5,8 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Restores;
 
-/// <summary>A restore that only tests the backups. Its folders have a record of their own, so they are never set aside,
-/// and restored data that wait for an operator stay as they are.</summary>
+/// <summary>A restore that only tests the backups. A file of its own, the record, lists its folders. So they are always
+/// deleted and never kept, and restored data that wait for an operator stay as they are.</summary>
 internal sealed class RestoreRehearsal : IRehearsal
 {
     /// <summary>The lock on the folders of each record. A rehearsal may outlive the context of its database.</summary>
@@ -59,7 +59,7 @@ internal sealed class RestoreRehearsal : IRehearsal
         }
     }
 
-    /// <summary>Waits for the end of a rehearsal that gives way, and removes what it has left.</summary>
+    /// <summary>Before a real restore: waits for a rehearsal to end, and removes what it has left.</summary>
     public async Task UntilGoneAsync(CancellationToken cancellationToken)
     {
         var began = _time.GetTimestamp();

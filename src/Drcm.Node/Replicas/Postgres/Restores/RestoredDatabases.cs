@@ -13,7 +13,9 @@ internal sealed record CheckedDatabase(string Name, string? WhyUnusable, long? D
 /// and each table and index has a file. It reads no rows of users.</summary>
 internal static class RestoredDatabases
 {
-    /// <summary><c>txid_status</c> needs the epoch of a transaction, which the snapshot supplies.</summary>
+    /// <summary>For each database: its name; whether it allows sessions, is marked as invalid by a drop (limit -2), or
+    /// has lost its files; whether that drop was aborted; the replay position; the numbers for <c>UnfinishedDrop</c>.
+    /// <c>txid_status</c> needs the epoch of a transaction, which the snapshot supplies.</summary>
     private const string DatabasesQuery = """
         select datname, datallowconn, datconnlimit = -2, pg_database_size(oid) is null,
             case when datconnlimit = -2 and xmax::text <> '0'

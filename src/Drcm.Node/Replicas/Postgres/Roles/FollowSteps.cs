@@ -37,8 +37,7 @@ internal sealed class FollowSteps(
 
     /// <summary>Refuses to continue while a tablespace is missing. A replay would write into the empty mount point, and
     /// a base backup would fill the parent file system.</summary>
-    /// <exception cref="DatabaseException">A tablespace is missing. The server is stopped, except in maintenance.
-    /// </exception>
+    /// <exception cref="DatabaseException">One is missing. The server is stopped, except in maintenance.</exception>
     public async Task RefuseWithoutTablespaceAsync(CancellationToken cancellationToken)
     {
         if (TablespaceLink.WhyLacking(Files) is null)
@@ -53,7 +52,8 @@ internal sealed class FollowSteps(
         throw new DatabaseException(why);
     }
 
-    /// <summary>A clone of another host has the same identifier, but was a primary.</summary>
+    /// <summary>Whether data that drcm has not set up are a replica of that primary. The system identifier alone does
+    /// not prove it: a clone of another host has the same one, but was a primary.</summary>
     public async Task<bool> IsReplicaOfAsync(NodeId primary, CancellationToken cancellationToken) =>
         ControlFile.Of(Files) is { IsReplica: true } control
         && await OtherDatabase.SystemOfAsync(Files, context.Addresses(primary), cancellationToken) == control.System;
@@ -110,7 +110,8 @@ internal sealed class FollowSteps(
         }
     }
 
-    /// <summary>It first waits until the data that were replaced before are removed: it needs their room.</summary>
+    /// <summary>Takes a base backup beside the present data. First waits until earlier replaced data are deleted,
+    /// because it needs their disk space.</summary>
     public async Task CopyAsync(NodeId primary, CancellationToken cancellationToken)
     {
         await removal.Ended.WaitAsync(cancellationToken);
@@ -128,7 +129,8 @@ internal sealed class FollowSteps(
     public Task StartAsync(NodeId primary, CancellationToken cancellationToken) =>
         Stream.StartAsync(context.Addresses(primary), postgres.Server, cancellationToken);
 
-    /// <summary>Also connects again if the address or the password of the primary has changed.</summary>
+    /// <summary>Connects the replica, and waits for WAL. Reconnects for a new address or password.</summary>
+    /// <returns>What prevents the stream; null: the replica receives WAL.</returns>
     public async Task<StreamObstacle?> ReceiveAsync(NodeId node, CancellationToken cancellationToken)
     {
         var (primary, stream) = (context.Addresses(node), Stream);

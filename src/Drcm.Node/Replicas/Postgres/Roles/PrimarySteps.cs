@@ -17,12 +17,11 @@ internal sealed class PrimarySteps(
     WorkState work
 )
 {
-    /// <summary>How long the report of a switchover waits for the server to end. A server with much memory takes longer
-    /// to end. Then the takeover begins meanwhile.</summary>
+    /// <summary>How long the report of a switchover waits for the server to end. If the server needs longer, as one
+    /// with much memory does, the takeover begins meanwhile.</summary>
     internal static readonly TimeSpan PortTimeout = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Time after which an unproven list is reported as a problem. A list is usually in force within
-    /// milliseconds.</summary>
+    /// <summary>Time after which an unproven list is reported. The proof usually takes milliseconds.</summary>
     private static readonly TimeSpan ProofTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The order whose list was written without a session, so that retries do not write it again.</summary>
@@ -34,7 +33,7 @@ internal sealed class PrimarySteps(
     /// otherwise never learn that the server has ended.</summary>
     public Task SwitchoverStop { get; private set; } = Task.CompletedTask;
 
-    /// <summary>A replica that accepts no session is promoted with <c>pg_ctl</c>.</summary>
+    /// <summary>Promotes the replica: by SQL, or with <c>pg_ctl</c> if it accepts no session.</summary>
     public async Task PromoteAsync(Promote order)
     {
         var log = new ServerLog(context.Files);
@@ -60,7 +59,7 @@ internal sealed class PrimarySteps(
     /// <returns>The end of the WAL when a test commit has shown that PostgreSQL uses the list.</returns>
     public async Task<long> EnforceAsync(Serve order, CancellationToken cancellationToken)
     {
-        // A daemon that was killed during the promotion has not put it back.
+        // A promotion removes standby.signal, and a daemon that was killed meanwhile has not put it back.
         if (!File.Exists(context.Files.StandbySignal))
             postgres.Server.WriteStandbySignal();
         var session = await GetSessionOrWriteListAsync(order, cancellationToken);
@@ -84,14 +83,16 @@ internal sealed class PrimarySteps(
             );
         var inForceSince = await proof;
         new FormerServer(context).Forget();
-        // A failback may begin with the first report that shows the list in force, and has to know this.
+        // A failback may begin with the first report of the proven list, and must wait if the WAL archive lags.
         await upkeep.Archive.CheckBacklogAsync(session, cancellationToken);
-        // A second promotion in this segment would rename it, and a consumer that still needs it could never go on.
+        // Leave the WAL segment of this promotion. A second promotion in it would rename the file, and the consumer of
+        // a physical slot that still needs it could never continue.
         if (context.StateFile.Stored.IsPromoting && !context.Slots().Physical.IsEmpty)
             await session.AskAsync("select pg_switch_wal()", cancellationToken);
         return inForceSince;
     }
 
+    /// <summary>Makes the first checkpoint of a new timeline. No other node can be rewound before it.</summary>
     public async Task CheckpointAsync(CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
@@ -103,8 +104,7 @@ internal sealed class PrimarySteps(
     public async Task DrainAsync(string target, CancellationToken cancellationToken)
     {
         var session = await local.GetAsync(cancellationToken);
-        // Refuse the switchover if drcm could not log in again. The replicas would report that only at their next
-        // check.
+        // Refuse the switchover if drcm could not log in again. The replicas would only report that later.
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } why)
             throw new DatabaseException(why);
         var switchover = new PrimarySwitchover(session, postgres.RunningOrThrow.Id, target)

@@ -9,8 +9,7 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// the promotion or keep writers out.</summary>
 internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
 {
-    /// <summary>The SQL condition that the replay waits for a query, for the row of the startup process in
-    /// <c>pg_stat_activity</c>.</summary>
+    /// <summary>True in the startup process's row of <c>pg_stat_activity</c> if the replay waits for a query.</summary>
     public const string WaitsForQuery =
         "wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin')";
 
@@ -76,6 +75,7 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
     {
         if (!await EndsInUsualTimeAsync(session, cancellationToken))
             await WaitForReplayAsync(session, cancellationToken);
+        // The promotion has removed standby.signal. Put it back, so that any next start is as a replica.
         server.WriteStandbySignal();
     }
 

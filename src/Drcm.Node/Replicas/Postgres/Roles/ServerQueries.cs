@@ -15,8 +15,9 @@ internal static class ServerQueries
         from pg_control_checkpoint() where not pg_is_in_recovery()
         """;
 
-    /// <summary>The query for a replica. A receiver also shows <c>streaming</c> while it hangs. The last column is for
-    /// <see cref="IdleReceiver"/>.</summary>
+    /// <summary>Has the same columns as the primary's query. A receiver also shows <c>streaming</c> while it hangs, so
+    /// its last message must be recent. The last column is the pid of a receiver that has written no WAL yet: it counts
+    /// as streaming only if it stays connected (<see cref="IdleReceiver"/>).</summary>
     private const string ReplicaQuery = """
         select received_tli, flushed_lsn, timeline_id, pg_last_wal_replay_lsn(),
           status = 'streaming' and sender_host = $1 and sender_port = $2::int

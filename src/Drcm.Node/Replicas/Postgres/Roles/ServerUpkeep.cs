@@ -46,8 +46,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
 
     public SettingsRollout SettingsRollout { get; } = new(context, maintenance);
 
-    /// <summary>The state of this server's settings for its report (<see cref="ReplicaReport.Settings"/>); null: there
-    /// is nothing to report.</summary>
+    /// <summary>The value for <see cref="ReplicaReport.Settings"/>; null: there is nothing to report.</summary>
     public ReplicaSettings? Settings { get; private set; }
 
     public DataRemoval Removal { get; } = new();
@@ -92,7 +91,7 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold maint
             await NodeRole.EnsureAsync(session, NodeVerifier(), cancellationToken);
     }
 
-    /// <summary>The verifier of the nodes' password. It is slow to compute by design, so the last one is kept.</summary>
+    /// <summary>The verifier of the nodes' password. It is slow to compute by design, so it is cached.</summary>
     private string NodeVerifier()
     {
         var password = context.Addresses(context.Self).Password;

@@ -7,27 +7,24 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Polls the running server for reports, and notices when it hangs: it answers no query or no new session, writes
-/// no WAL, or does not finish its crash. Other errors are answers.</summary>
+/// <summary>Polls the running server for reports, and notices when it hangs: it answers no query or no new session,
+/// writes no WAL, or has crashed and does not end. Any other error counts as an answer.</summary>
 internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 {
     /// <summary>Time without an answer after which a server counts as late; that is unusual even for a busy one. One
     /// poll counts for this time at most, so at least two polls must go unanswered.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>A server counts as late for this long after its answer, so that the status does not change with each
-    /// poll.</summary>
+    /// <summary>How long a server still counts as late after its answer, so that the status does not flap.</summary>
     public static readonly TimeSpan LateFor = TimeSpan.FromSeconds(5);
 
     /// <summary>The longest time that a report waits for the server. The query continues afterwards.</summary>
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Interval between connection probes. Each adds a line to the server's log with
-    /// <c>log_connections</c>.</summary>
+    /// <summary>Interval between connection probes. With <c>log_connections</c>, the server logs each.</summary>
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The first message of a client that asks for TLS. A new process answers it, and no login
-    /// follows.</summary>
+    /// <summary>A client's request for TLS. A new server process answers it, and no login follows.</summary>
     private static readonly byte[] TlsRequest = [0, 0, 0, 8, 4, 210, 22, 47];
 
     private readonly LocalSession _session = new(context.Files);
@@ -232,8 +229,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when the postmaster answers a new connection. An open session would not show that it
-    /// hangs.</summary>
+    /// <summary>Completes when the postmaster answers a new connection. Open sessions work while it hangs.</summary>
     private async Task ProbeAsync(Postmaster server)
     {
         var cancellationToken = _disposal.Token;
