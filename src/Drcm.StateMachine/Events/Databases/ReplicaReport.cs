@@ -92,8 +92,8 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// themselves.</summary>
     public ImmutableArray<string> Stalled { get; init; } = [];
 
-    /// <summary>A primary: replicas that are unusually slow to confirm its WAL at present. Only the status uses
-    /// that.</summary>
+    /// <summary>A primary: replicas that are unusually slow to confirm its WAL at present. No decision of the
+    /// leader uses that.</summary>
     public ImmutableArray<string> Late { get; init; } = [];
 
     /// <summary>A primary: a setting lets commits of some clients end before a replica has them.</summary>

@@ -67,7 +67,7 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     /// count as the loss of a replica's stream.</summary>
     public bool IsQueryPending => _query is { IsCompleted: false };
 
-    /// <summary>On a primary, the replicas that confirm WAL late. Only the status uses them.</summary>
+    /// <summary>On a primary, the replicas that confirm WAL late. No decision of the leader uses them.</summary>
     public ImmutableArray<string> Late { get; private set; } = [];
 
     /// <summary>On a primary, the replicas that confirm no WAL. The leader removes them from the synchronous

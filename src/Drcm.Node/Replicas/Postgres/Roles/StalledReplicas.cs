@@ -25,7 +25,7 @@ internal sealed class StalledReplicas
     /// <c>ServerWatch</c> calls <c>Doubt</c> first.</summary>
     public bool IsNew { get; private set; } = true;
 
-    /// <summary>The replicas that are unusually slow to confirm. Only the status uses them.</summary>
+    /// <summary>The replicas that are unusually slow to confirm. No decision of the leader uses them.</summary>
     public ImmutableArray<string> Late => [.. _lateTimeLeft.Keys.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 
     /// <summary>Counts these replicas as stalled until they confirm more, or have all WAL. A daemon that starts beside

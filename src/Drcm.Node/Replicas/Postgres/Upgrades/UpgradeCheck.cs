@@ -39,7 +39,7 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     private const string FactsQuery = """
         select sum(pg_database_size(oid))::bigint, pg_is_in_recovery(), current_setting('archive_mode') <> 'off',
           (select string_agg(slot_name, ', ' order by slot_name) from pg_replication_slots
-            where not temporary and (slot_type = 'logical' or slot_name !~ '^drcm_[0-9a-f]+$'))
+            where not temporary and (slot_type = 'logical' or slot_name !~ '^drcm_[0-9a-f]{8}$'))
         from pg_database
         """;
 

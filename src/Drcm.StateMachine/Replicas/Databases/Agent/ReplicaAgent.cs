@@ -20,7 +20,7 @@ public sealed class ReplicaAgent(WorkState work, MaintenanceHold maintenance, Re
 
     /// <summary>Whether two orders demand the same.</summary>
     public static bool IsSame(ReplicaOrder? former, ReplicaOrder order) =>
-        former is not null && former.Entry == order?.Entry && former.GetType() == order.GetType();
+        former is not null && former.Entry == order.Entry && former.GetType() == order.GetType();
 
     /// <summary>Whether a completed order has to be repeated: a replica has ended by itself, somebody has promoted it,
     /// or somebody has started a stopped server. In maintenance, that matters only for an unmanaged primary.</summary>
