@@ -50,8 +50,7 @@ internal sealed class RestoredExchange(ReplicaContext context)
             return;
         maintenance.ThrowIfOn();
         var settings = new LocalSettings(_files, context.Folders);
-        // After an interrupted exchange, it is not known whether the administrator's files were left in the former
-        // data.
+        // Unused data, in which nothing was ever created, may be deleted. After an interrupted exchange, they are kept.
         var isUnused = false;
         var isSwapped = (restored with { Path = _files.Data }).IsThere;
         if (!isSwapped)
@@ -60,7 +59,8 @@ internal sealed class RestoredExchange(ReplicaContext context)
                 throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
             await new DatabaseServer(_files).StopAsync(cancellationToken);
             isUnused = context.Unused.IsIn(_files) && new FileInfo(_files.Wal).LinkTarget is null;
-            isUnused &= settings.Save().Length == 0;
+            var filesLeftInData = settings.Save();
+            isUnused &= filesLeftInData.Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
             await SiblingFolders.SwapAsync(_files.Owner, DataSafety.Covered(_files.Data), restored.Path);
         }

@@ -10,8 +10,8 @@ internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd en
 {
     private readonly HistoryCheck _history = new(attempt, order);
 
-    /// <summary>The copy is still on the timeline from before <c>drcm postgres init</c>. The log does not know where
-    /// the database began on it (<c>long.MaxValue</c>). It may have begun with older data than this copy has.</summary>
+    /// <summary>The copy is still on the timeline from before <c>drcm postgres init</c>. The first promotion has no
+    /// known position (<c>long.MaxValue</c>), so this copy may be newer than the data that init has taken.</summary>
     private bool IsFromBeforeInit =>
         order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue };
 
@@ -37,6 +37,7 @@ internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd en
     private async Procedure CompareAsync()
     {
         var forks = (await attempt.AskAsync(new Step.ReadHistory(end.Timeline))).Forks;
+        // A stray copy is already known to have another history, and is replaced anyway.
         var isStray = attempt.Memory.IsStray;
         var primary = await attempt.AskAsync(
             new Step.Compare(order.Primary, history => isStray ? null : SharedEnd(forks, history))
@@ -55,7 +56,7 @@ internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd en
         primary.IsSameSystem && primary.Forks.AsSpan().StartsWith(forks.AsSpan());
 
     /// <summary>How far the WAL must be equal. WAL after the fork was never acknowledged, and is rewound.</summary>
-    /// <returns>Null: no WAL is compared.</returns>
+    /// <returns>Null: no WAL is compared, as with a primary that is still in recovery (<c>End</c> is null).</returns>
     private WalEnd? SharedEnd(ImmutableArray<WalEnd> forks, PrimaryHistory primary)
     {
         if (!Continues(primary, forks))
@@ -93,7 +94,7 @@ internal sealed class PrimaryComparison(Attempt attempt, Follow order, WalEnd en
         var isLonger = forks.Length == primary.Forks.Length && end.Position > primary.End;
         if (!isLonger && primary.HasSameWal != false)
             return null;
-        // A server that drcm has not promoted may run on a restored backup. Then this copy has the commits.
+        // A server that has not used this order's promotion may run on a backup. Then this copy has the commits.
         var reports = await attempt.AskAsync(new Step.AskNodes());
         if (attempt.Maintenance.IsOn || !reports.Any(r => r.Role == ReplicaRole.Primary && r.Used == order.Entry))
             throw new ReplicaException($"the server at {primary.Host} lacks WAL that this copy has");

@@ -7,10 +7,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// every acknowledged commit (rules 4 to 6 of docs/internals/postgres.md). The target of a switchover wins, then the
 /// most WAL, then a node that replicas can reach, then the least backlog, then the one whose last failure is oldest,
 /// then the order of the nodes.</summary>
-/// <remarks>A detached (silent) server receives no WAL, and answers with the end of its WAL. The proof: a replica has
-/// as much WAL as the last primary, or as n-k+1 of the n successors, of which k have confirmed each commit. A primary
-/// is set back if it has lost flushed WAL. <c>Lineage.Contains</c> tests that a replica has not diverged. The closed
-/// list of synchronous replicas makes all commits wait. Messages call commits "rows".</remarks>
+/// <remarks>A detached (silent) server receives no WAL, and answers with the end of its WAL. The successors are n
+/// copies of which k have confirmed each commit. The proof: a replica has as much WAL as the last primary, or as n-k+1
+/// successors. A primary is set back if it has lost flushed WAL. <c>Lineage.Contains</c> tests that a replica has not
+/// diverged. With <c>sync=always</c>, the closed list makes all commits wait. Messages call commits "rows".</remarks>
 internal static class ChoosePrimary
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -22,6 +22,7 @@ internal static class ChoosePrimary
             return null;
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
+        // Only for the message: an operator has accepted a loss, or has recovered the cluster without some nodes.
         var mayLack =
             (database.IsLossAccepted && report.Copy != database.Last.Copy)
             || database.IsLaterPrimaryGivenUp
@@ -76,7 +77,7 @@ internal static class ChoosePrimary
             database.AwaitsPrimary && view.Copies.Where(c => IsCandidate(database, view, c)).All(answers.Contains);
         return haveAnswered && Best(database, view, answers) is null
             ? answers
-                .Where(a => view.IsUp(a) && !a.Report.IsHung && !a.IsSetBack && !view.IsPassedOver(database, a))
+                .Where(a => view.IsUp(a) && !a.Report.IsHung && !a.IsSetBack && !view.IsBarredAsRemote(database, a))
                 .FirstOrDefault(a => Succession.MayBePromoted(database, answers, a))
                 ?.Node
             : null;
@@ -84,7 +85,7 @@ internal static class ChoosePrimary
 
     /// <summary>Whether the replica could be promoted now, if it had all commits.</summary>
     public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica replica) =>
-        view.IsFitForPrimary(replica) && !view.IsPassedOver(database, replica);
+        view.IsFitForPrimary(replica) && !view.IsBarredAsRemote(database, replica);
 
     /// <summary>The answers: reports of replicas that have detached for this takeover. After any other report, a
     /// replica may have confirmed more commits (rule 4).</summary>

@@ -115,7 +115,7 @@ public sealed record DatabaseView
     /// <summary>Whether the replica is not promoted because it is remote (rule 5). The last primary and its successors
     /// are exempt, because they may be the only ones with all commits. A remote replica is a successor if it was
     /// synchronous before, or if an operator has chosen it.</summary>
-    public bool IsPassedOver(DatabaseState database, ReportedReplica replica) =>
+    public bool IsBarredAsRemote(DatabaseState database, ReportedReplica replica) =>
         Remote.Contains(replica.Node)
         && replica.Report.Copy != database.Last.Copy
         && !database.Successors.Copies.Contains(replica.Report.Copy)
