@@ -32,4 +32,6 @@ unshare --mount --pid --fork --mount-proc="$image/proc" sh -ec '
     chroot "$0" apt-get -qy -o DPkg::Options::=--force-unsafe-io install --no-install-recommends "$@"
     chroot "$0" apt-get clean' "$image" "${packages[@]}"
 rm "$image/usr/sbin/policy-rc.d"
+# Otherwise each host of each recipe reads these lists before it installs drcm.
+find "$image/var/lib/apt/lists" -type f -delete
 enabled | comm -13 "$image/var/lib/enabled-before-recipes" - | xargs -r rm
