@@ -30,6 +30,12 @@ choose_connection() {
 # One line for each address on $device: family, address with length, the rest as ip prints it.
 device_addresses() { ip -o addr show dev "$device" 2>/dev/null | awk '{ $1 = $2 = ""; sub(/^ +/, ""); print }'; }
 
+# NetworkManager may first probe for a conflict, and then adds the address after nmcli has returned.
+await_address() {
+    local end=$((SECONDS + 4))
+    until holders | grep -q "^$device " || ((SECONDS >= end)); do sleep 0.05; done
+}
+
 # As much of the profile as can be changed without taking the interface down. NetworkManager also removes what is in no profile, such as
 # other floating addresses: that is put back, for the rest of its lifetime.
 reapply() {
@@ -46,5 +52,6 @@ reapply() {
         [ "$kind" = inet ] || more+=(nodad)
         ip addr add "$held" dev "$device" "${more[@]}" || echo "$me: NetworkManager removed $held from $device; see the message of ip above" >&2
     done <<<"$before"
+    [ "$action" != start ] || [ "$done" != 0 ] || await_address
     return "$done"
 }

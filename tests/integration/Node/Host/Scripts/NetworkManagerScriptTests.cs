@@ -14,7 +14,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     private const string Profile = "/etc/NetworkManager/system-connections/office.nmconnection";
 
     /// <summary>One connection, "office" on eth0. If <c>/run/deaf</c> exists, nmcli reports success and does nothing.
-    /// If <c>/run/stuck</c> exists, it cannot remove an address from the profile.</summary>
+    /// If <c>/run/stuck</c> exists, it cannot remove an address from the profile. If <c>/run/probes</c> exists,
+    /// addresses are added after nmcli has returned.</summary>
     private const string StandIn = """
         profile=/run/profile
         touch $profile
@@ -36,7 +37,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
                 while read -r a; do
                     grep -qxF "$a" $profile || ip addr del "$a" dev eth0
                 done
-                while read -r a; do ip addr replace "$a" dev eth0; done <$profile
+                add() { while read -r a; do ip addr replace "$a" dev eth0; done <$profile; }
+                if [ -e /run/probes ]; then (sleep 0.3; add) >/dev/null 2>&1 & else add; fi
                 ;;
             *) echo "nmcli: not foreseen: $*" >&2; exit 2 ;;
         esac
@@ -89,6 +91,18 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         Assert.Matches("valid_lft [89][0-9]{3}sec", await host.ShellAsync("ip addr show to 10.88.0.151"));
         Assert.Equal("", await host.HoldersAsync(Address));
         await host.ShellAsync("ip addr del 10.88.0.150/24 dev eth0; ip addr del 10.88.0.151/24 dev eth0");
+    }
+
+    /// <summary>As in Debian 13, where NetworkManager probes for a conflict by default.</summary>
+    [Fact]
+    public async Task Nmcli_ThatAddsTheAddressLater_StartWaitsForIt()
+    {
+        await CleanAsync();
+        await host.ShellAsync("touch /run/probes");
+        await host.MustAsync(Nmcli, Address, "24", "eth0", "start");
+        Assert.Equal("eth0 10.88.0.100/24", await host.HoldersAsync(Address));
+        Assert.Equal("10.88.0.100/24", (await host.ShellAsync("cat /run/profile")).Trim());
+        await host.MustAsync(Nmcli, Address, "24", "eth0", "stop");
     }
 
     /// <summary>The exit code of nmcli does not count, only the addresses of the interface.</summary>
@@ -239,7 +253,7 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     private async Task CleanAsync()
     {
         await host.ShellAsync(
-            "rm -rf /run/deaf /run/stuck /run/inactive /run/profile /run/calls /etc/drcm/my_cluster_conf; "
+            "rm -rf /run/deaf /run/probes /run/stuck /run/inactive /run/profile /run/calls /etc/drcm/my_cluster_conf; "
                 + "ip addr del 10.88.0.100/24 dev eth0 2>/dev/null || :"
         );
         host.StandIn("nmcli", StandIn);
