@@ -100,8 +100,9 @@ network_manager() {
     if [[ $1 = netplan ]]; then
         put /etc/netplan/eth0.yaml 1 <<<"network: { version: 2, ethernets: { eth0: { addresses: [$net.11/24] } } }"
         on 1 sh -ec 'chmod 600 /etc/netplan/eth0.yaml; netplan generate'
-        # netplan apply does the same, and also writes to /sys, which a container may not.
-        file=$(cut -d '`' -f 6 <<<"${row//eth1/eth0}") again="netplan generate && $again"
+        # netplan apply does the same, and also writes to /sys, which a container may not. A container has no udev
+        # either, of which netplan generate may complain.
+        file=$(cut -d '`' -f 6 <<<"${row//eth1/eth0}") again="netplan generate 2>/dev/null && $again"
     else
         printf '[Match]\nName=eth0\n[Network]\nAddress=%s/24\n' "$net.11" | put $file 1
     fi

@@ -135,6 +135,7 @@ def google_metadata(request, key):
 route("GET", "/")(lambda _request: "computeMetadata/")
 
 
+# The library of Debian 12 asks for these paths. That of Debian 13 has them built in.
 @route("GET", "/discovery/v1/apis/compute/v1/rest")
 def google_discovery(_request):
     def method(verb, path, *query, **more):
@@ -145,25 +146,26 @@ def google_discovery(_request):
     zone = "{project}/zones/{zone}"
     machine = zone + "/instances/{instance}"
     return {
-        "rootUrl": "https://www.googleapis.com/", "servicePath": "compute/",
+        "rootUrl": "https://www.googleapis.com/", "servicePath": "compute/v1/projects/",
         "schemas": {"Any": {"type": "object", "properties": {"nextPageToken": {"type": "string"}}}},
         "resources": {
             "instances": {"methods": {
                 "get": method("GET", machine),
                 "stop": method("POST", machine + "/stop"),
-                "aggregatedList": method("GET", "{project}/instances", "filter", "pageToken"),
-                "updateNetworkInterface": method("PATCH", machine, "networkInterface", request={"$ref": "Any"})}},
+                "aggregatedList": method("GET", "{project}/aggregated/instances", "filter", "pageToken"),
+                "updateNetworkInterface": method(
+                    "PATCH", machine + "/updateNetworkInterface", "networkInterface", request={"$ref": "Any"})}},
             "zoneOperations": {"methods": {
                 "get": method("GET", zone + "/operations/{operation}"),
                 "list": method("GET", zone + "/operations", "filter", "maxResults")}}}}
 
 
-GOOGLE = f"/compute/shop/zones/{ZONE}"
+GOOGLE = f"/compute/v1/projects/shop/zones/{ZONE}"
 DONE = {"name": "operation", "status": "DONE"}
 route("GET", GOOGLE + "/operations.*")(lambda _request: DONE)
 route("GET", GOOGLE + "/instances/db1")(lambda _request: {"status": power("RUNNING", "TERMINATED")})
 route("POST", GOOGLE + "/instances/db1/stop")(lambda _request: switch_off() | DONE)
-route("GET", "/compute/shop/instances")(lambda _request: {
+route("GET", "/compute/v1/projects/shop/aggregated/instances")(lambda _request: {
     "items": {ZONE: {"instances": [{"name": f"instance-{host}", "zone": ZONE} for host in HOSTS]}}})
 
 
@@ -173,7 +175,7 @@ def google_instance(_request, host):
     return {"networkInterfaces": [{"fingerprint": "trial", "aliasIpRanges": aliases}]}
 
 
-@route("PATCH", GOOGLE + r"/instances/instance-(\d)")
+@route("PATCH", GOOGLE + r"/instances/instance-(\d)/updateNetworkInterface")
 def google_aliases(request, host):
     for address in addresses_of(int(host)):
         unassign(address, int(host))

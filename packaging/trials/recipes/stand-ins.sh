@@ -41,8 +41,8 @@ router() {
 
 # The router gets the names and addresses that the manual and the agents use, and answers there with provider.py.
 provider() {
-    local k names=(api.hetzner.cloud ec2.eu-central-1.amazonaws.com www.googleapis.com metadata.google.internal
-        management.azure.com {vcenter,esxi1,pve1,kvm1,openstack,alerts,mail}.example.com)
+    local k names=(api.hetzner.cloud ec2.eu-central-1.amazonaws.com {www,compute}.googleapis.com
+        metadata.google.internal management.azure.com {vcenter,esxi1,pve1,kvm1,openstack,alerts,mail}.example.com)
     on 4 sh -ec 'ip address add 169.254.169.254/32 dev lo; ip address add 192.168.99.11/32 dev lo'
     router
     power_strip
