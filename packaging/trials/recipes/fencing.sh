@@ -79,12 +79,24 @@ clouds:
 YAML
 }
 
+# Debian 13's agent asks for a version of the API that its library has dropped.
+newer_azure_api() {
+    local k
+    for k in 1 2 3; do edit $k /usr/share/fence/azure_fence.py s/2021-11-01/2024-11-01/; done
+}
+
 # fence AGENT: n1 has the line that the manual shows for this agent. It is cut off, and must be off before n2 serves.
 fence() {
     local line
     line=$(grep -o "| \`fence_$1, [^\`]*" "$root/docs/fencing.md" | cut -c 4-)
     provider
-    case $1 in ipmilan) board ;; virsh) hypervisor ;; xvm) multicast_hypervisor ;; openstack) account ;; esac
+    case $1 in
+    ipmilan) board ;;
+    virsh) hypervisor ;;
+    xvm) multicast_hypervisor ;;
+    openstack) account ;;
+    azure_arm) ! on 1 grep -q trixie /etc/os-release || newer_azure_api ;;
+    esac
     typed 2 "printf '%s\n' $(cut -d , -f 2- <<<"$line" | tr -d ,) action=status | fence_$1" 'Status: ON'
     begin 1 2 3 <<<"$(echo '[CM_SERVER]'; exclusive_rows; nodes | sed "/^nodename = n1/a fence = $line")"
     until_served_by n1
