@@ -58,6 +58,9 @@ hetzner() {
 
 # The load balancer sends to the node that answers its probe. These hosts have no watchdog, so an agent fences them.
 azure() {
+    local k
+    # Debian 13's agent has syntax of bash, but starts sh.
+    for k in 1 2; do edit $k /usr/lib/ocf/resource.d/heartbeat/azure-lb '1s|.*|#!/bin/bash|'; done
     router
     own_fence_agent
     on 4 systemd-run --quiet --unit=balancer sh -c "while sleep 1; do for node in $net.11 $net.12; do
