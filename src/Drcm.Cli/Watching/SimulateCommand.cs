@@ -85,7 +85,7 @@ internal static class SimulateCommand
 
     private static Imagined Warned(Terminal terminal, StateFile state, ClusterStatus status)
     {
-        foreach (var doubt in ForecastDoubts.Of(status))
+        foreach (var doubt in ForecastDoubts.OfLoss(status))
             terminal.Error.WriteLine($"warning: this forecast may be wrong, because {doubt}; see drcm status");
         return Of(state);
     }

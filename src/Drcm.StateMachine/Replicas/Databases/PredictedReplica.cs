@@ -22,7 +22,7 @@ public static class PredictedReplica
         if (!after.IsSilent || !hasAllWal)
             return after;
         var end = EndAfterPromotion(after.End, database!.Last.From);
-        return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };
+        return EndingAt(after, end with { Position = Math.Max(after.End.Position, AllWal) });
     }
 
     /// <summary>The report of the replica after it has carried out its order.</summary>
@@ -54,13 +54,16 @@ public static class PredictedReplica
             IsArchiveBehind = report.IsArchiveBehind && order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Members] : [],
         };
-        return order is Serve or Follow
-            ? report with
-            {
-                End = EndAfterPromotion(report.End, database!.Last.From),
-            }
-            : report;
+        return order is Serve or Follow ? EndingAt(report, EndAfterPromotion(report.End, database!.Last.From)) : report;
     }
+
+    /// <summary>The replica keeps the backlog that it has reported.</summary>
+    private static ReplicaReport EndingAt(ReplicaReport report, WalEnd end) =>
+        report with
+        {
+            End = end,
+            Replayed = report.Replayed == 0 ? 0 : end.Position - report.Unreplayed,
+        };
 
     /// <summary>The end of the WAL after a promotion, which begins a new timeline.</summary>
     private static WalEnd EndAfterPromotion(WalEnd end, WalEnd fork) =>

@@ -44,7 +44,7 @@ internal static class WhySlot
                 [
                     .. new WhatWouldMove(state, facts.View ?? PredictedView.Of(state, default), board, topology, slot)
                     {
-                        Doubts = facts.Status is { } status ? ForecastDoubts.Of(status) : [],
+                        Doubts = facts.Status is { } status ? ForecastDoubts.OfLoss(status) : [],
                     }.All(),
                 ],
             chain

@@ -11,6 +11,17 @@ public static class ForecastDoubts
             ? [.. status.Nodes.Select(node => node.Doubt ?? StillVoting(status, node) ?? Slow(node)).OfType<string>()]
             : [$"{status.Cluster.Node} has no quorum"];
 
+    /// <summary>The same for a forecast in which a node is lost. It also assumes an arbitrator that answers.</summary>
+    public static ImmutableArray<string> OfLoss(ClusterStatus status) =>
+        MissingGateway(status) is { } missing ? Of(status).Add(missing) : Of(status);
+
+    /// <summary>Why the survivor of a pair could not continue alone, although the log allows it; null: it
+    /// could.</summary>
+    internal static string? MissingGateway(ClusterStatus status) =>
+        status.Cluster.Pair is { IsAlone: false, MayGoAlone: true, LacksRouter: true, IgnoresGateways: false }
+            ? $"{status.Cluster.Node} has no default gateway to ask"
+            : null;
+
     private static string? Slow(NodeLine node) => node.IsDiskSlow ? $"the disk of {node.Name} is slow" : null;
 
     private static string? StillVoting(ClusterStatus status, NodeLine node) =>

@@ -5,8 +5,16 @@ namespace Drcm.StateMachine.Views.Status;
 /// <summary>Removes from the lines of replicated data what rests on old reports, or on unreliable voters.</summary>
 internal static class ReplicaDoubts
 {
+    private const string NoQuorum = "the other nodes would have no quorum";
+
     public static DatabaseLine Applied(DatabaseLine line, DatabaseOutlook seen, ClusterStatus status)
     {
+        if (
+            line.Primary is { } owner
+            && status.Cluster.Pair is { LacksRouter: true }
+            && !VoterMargin.HasQuorumWithout(status, owner)
+        )
+            line = line with { WhyHeld = line.WhyHeld ?? NoQuorum };
         var silent = SilentAmong(status, line.Copies.Select(copy => copy.Node));
         var primary = silent.Find(node => node.Name == seen.State?.Last.Node.Value);
         NodeLine[] unable = [.. silent, .. TroubledAmong(status, line.Successors)];
@@ -56,7 +64,7 @@ internal static class ReplicaDoubts
         return line with
         {
             Copies = [.. line.Copies.Select(Aged)],
-            WhyHeld = line.WhyHeld ?? (isBlocked ? "the other nodes would have no quorum" : null),
+            WhyHeld = line.WhyHeld ?? (isBlocked ? NoQuorum : null),
         };
 
         DiskCopyLine Aged(DiskCopyLine copy) =>

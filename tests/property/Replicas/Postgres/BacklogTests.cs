@@ -1,6 +1,7 @@
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
+using Drcm.StateMachine.Replicas.Databases;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Xunit;
 
@@ -32,5 +33,15 @@ public sealed class BacklogTests
         var view = new DatabaseView { Copies = [new(N1, report)], Up = [N1] };
 
         Assert.Equal(expected, WhyNoPrimary.Of(Shop, view));
+    }
+
+    [Fact]
+    public void After_ForecastMovesTheEndOfAReplicasWal_KeepsItsBacklog()
+    {
+        var report = new ReplicaReport("shop", "n2.1", ReplicaRole.Standby, new WalEnd(1, 100)) { Replayed = 90 };
+
+        var after = PredictedReplica.After(report, Shop, new NodeId("n2"));
+
+        Assert.Equal((new WalEnd(2, Received), 10), (after.End, after.Unreplayed));
     }
 }

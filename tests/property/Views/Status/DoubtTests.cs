@@ -163,6 +163,20 @@ public sealed class DoubtTests
         );
     }
 
+    [Theory]
+    [InlineData(false, "If n1 fails now, n2 takes over")]
+    [InlineData(true, "If n1 fails now, no node takes over")]
+    public void Status_OfAPair_PromisesATakeoverOnlyWithAGateway(bool lacksRouter, string promise)
+    {
+        var world = After(WorldCluster.WithArbitrator(DatabaseCluster.Of(2, hasWitness: false)));
+        var seen = world.Hosts[N2].Core!.SnapshotAt(world.Hosts[N2].Clock);
+
+        var status = StatusBuilder.Of(FactsOf(world, N2) with { LacksRouter = lacksRouter }, seen);
+
+        Assert.StartsWith(promise, DatabaseFindings.Takeover(status.Databases[0]), StringComparison.Ordinal);
+        Assert.Equal(lacksRouter ? ["n2 has no default gateway to ask"] : [], ForecastDoubts.OfLoss(status).ToArray());
+    }
+
     private static World After(ClusterDefinition definition, params string[] faults)
     {
         var world = new World(1, definition, WorldRules.All with { Statements = StatementRules.All });

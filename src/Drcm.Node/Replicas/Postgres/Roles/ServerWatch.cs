@@ -88,7 +88,10 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             (_connectProbe, _stalledReplicas, Stalled) = (Task.CompletedTask, new(), []);
             (_lateAt, Late, _stalledWal, _isEnding) = (null, [], new(context.Time), false);
         }
-        _remainingWal.See(server is { IsPrimary: false } && _lastAnswer?.Facts.IsStreaming != true);
+        _remainingWal.See(
+            server is { IsPrimary: false } && _lastAnswer?.Facts.IsStreaming != true,
+            _lastAnswer?.Facts.Replayed ?? 0
+        );
         if (server is null)
             return null;
         if (!server.IsPrimary)

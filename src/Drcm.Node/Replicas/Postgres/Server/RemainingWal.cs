@@ -19,20 +19,24 @@ internal sealed class RemainingWal(DatabaseFiles files)
     private readonly WalSegments _segments = new(files);
     private long? _lookedAt;
     private long? _end;
+    private long _replayed;
 
     /// <summary>The most bytes that are left; 0: no recovery advances.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Updates <see cref="Bytes"/> if a measurement is due.</summary>
     /// <param name="mayRecover">The server runs, and is neither a primary nor receives WAL.</param>
-    public void See(bool mayRecover)
+    /// <param name="replayed">The replay position that the server shows; 0: it accepts no session yet.</param>
+    public void See(bool mayRecover, long replayed)
     {
         if (!mayRecover)
             (_lookedAt, _end, Bytes) = (null, null, 0);
         else if (files.Time.GetElapsedTime(_lookedAt ??= files.Time.GetTimestamp()) >= LookInterval)
         {
-            Bytes = _replay.HasAdvanced() ? BestEffort.Read(() => From(_replay.Segment!), 0) : 0;
-            _lookedAt = files.Time.GetTimestamp();
+            // A replica that cannot connect reads its last page again for each attempt, and replays nothing.
+            var advances = _replay.HasAdvanced() && (replayed == 0 || replayed != _replayed);
+            Bytes = advances ? BestEffort.Read(() => From(_replay.Segment!), 0) : 0;
+            (_lookedAt, _replayed) = (files.Time.GetTimestamp(), replayed);
         }
     }
 

@@ -21,6 +21,7 @@ internal static class DifferingSettings
         "archive_library",
         "synchronized_standby_slots",
         "sync_replication_slots",
+        "max_slot_wal_keep_size",
         .. OverridingSettings.Names,
     ];
 

@@ -181,8 +181,8 @@ public sealed record DatabaseOutlook(
     /// <summary>Whether the node is at the last primary's site.</summary>
     internal bool IsNeighbour(NodeId node) => View.Sites.AreTogether(node, State!.Last.Node);
 
-    /// <summary>The primary's report is old, so it may have written more since.</summary>
-    private bool IsPrimaryOverdue => View.Copies.Any(copy => copy.Node == Primary && copy.IsOverdue);
+    /// <summary>The last primary's report is old, so it may have written more since.</summary>
+    private bool IsPrimaryOverdue => View.Copies.Any(copy => copy.Node == State?.Last.Node && copy.IsOverdue);
 
     private string NotStreamingClause => $"does not receive from {State!.Last.Node}";
 

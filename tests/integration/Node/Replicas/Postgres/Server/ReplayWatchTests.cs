@@ -39,6 +39,30 @@ public sealed class ReplayWatchTests : IDisposable
     }
 
     [Theory]
+    [InlineData(0, 0, SegmentBytes)]
+    [InlineData(100, 200, SegmentBytes)]
+    [InlineData(100, 100, 0)]
+    public async Task See_StartupProcessReads_CountsUnlessItsPositionStands(long before, long after, long left)
+    {
+        WriteSegments(1, 2);
+        var clock = new FakeTimeProvider();
+        using var server = StartServer($"exec 3<pg_wal/{Second}");
+        _ = await server.StandardOutput.ReadLineAsync(Test);
+        var remaining = new RemainingWal(Files with { Time = clock });
+
+        foreach (var replayed in (long[])[before, before, after])
+        {
+            await server.StandardInput.WriteLineAsync();
+            _ = await server.StandardOutput.ReadLineAsync(Test);
+            remaining.See(mayRecover: true, replayed);
+            clock.Advance(TimeSpan.FromSeconds(1));
+        }
+        server.Kill();
+
+        Assert.Equal(left, remaining.Bytes);
+    }
+
+    [Theory]
     [InlineData($"exec 3<pg_wal/{Second}", false)]
     [InlineData("exec 3</dev/null", true)]
     public async Task RunAsync_StartupProcessReads_HangsOnlyWithoutAnOpenSegment(string opening, bool hangs)
