@@ -206,7 +206,7 @@ internal sealed class SimMember(
         {
             return;
         }
-        catch (LogDamagedException e) when (!cancellationToken.IsCancellationRequested)
+        catch (LogDamagedException e) when (!cancellationToken.IsCancellationRequested || disk.HasFailedFlush)
         {
             history.Note($"{name} cannot go on reading: {e.Message}");
         }
