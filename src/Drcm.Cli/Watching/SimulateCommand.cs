@@ -87,7 +87,7 @@ internal static class SimulateCommand
     {
         foreach (var doubt in ForecastDoubts.OfLoss(status))
             terminal.Error.WriteLine($"warning: this forecast may be wrong, because {doubt}; see drcm status");
-        return Of(state);
+        return Of(state) with { LacksGateway = status.Cluster.Pair is { LacksRouter: true } };
     }
 
     private static Option<string[]> Of(string name, string value, string description) =>
@@ -103,7 +103,7 @@ internal static class SimulateCommand
         ImmutableArray<(string What, WhatIf Happens)> asked
     )
     {
-        var forecast = new Forecast(cluster.State, PredictedView.Of(cluster.State, cluster.At), cluster.Times);
+        var forecast = cluster.Begin();
         return [.. asked.Select(a => (a.What, ForecastAnswer.Of(forecast.After(a.Happens))))];
     }
 

@@ -116,7 +116,7 @@ internal static class PostgresPage
                             replica.Unreplayed > 0 ? DatabaseFindings.Size(replica.Unreplayed) : "-",
                             DatabaseTable.Age(replica),
                             DatabaseTable.TakesOver(line, replica),
-                            replica.Note,
+                            DatabaseTable.WhyNot(line, replica),
                         ]
                 ),
             ]

@@ -5,4 +5,10 @@ namespace Drcm.Cli.Shell.Forecasts;
 
 /// <summary>The cluster that is asked about.</summary>
 /// <param name="At">Wall clock at the beginning: operators' wishes may have an end.</param>
-internal sealed record Imagined(ClusterState State, RunTimes Times, DateTimeOffset At);
+internal sealed record Imagined(ClusterState State, RunTimes Times, DateTimeOffset At)
+{
+    /// <inheritdoc cref="Forecast.LacksGateway"/>
+    public bool LacksGateway { get; init; }
+
+    public Forecast Begin() => new(State, PredictedView.Of(State, At), Times) { LacksGateway = LacksGateway };
+}

@@ -21,8 +21,7 @@ internal static class Losses
             .. from name in state.Nodes.Keys.Select(node => node.Value).Concat(shared)
             let up = NamedNodes.Of(state, name).RemoveAll(node => state.Nodes[node].Status != NodeStatus.Up)
             where !up.IsEmpty
-            let forecast = new Forecast(state, PredictedView.Of(state, cluster.At), cluster.Times)
-            select (name, ForecastAnswer.Of(forecast.After(new WhatIf.NodesLost(up)))),
+            select (name, ForecastAnswer.Of(cluster.Begin().After(new WhatIf.NodesLost(up)))),
         ];
     }
 

@@ -58,9 +58,13 @@ internal static class DatabaseTable
         : copy.Note.Length > 0 ? new Cell("yes, but", Tone.Warn)
         : new Cell("yes", Tone.Good);
 
+    public static string WhyNot(DatabaseLine line, CopyLine copy) =>
+        copy.Note.Length == 0 && line.Successors.Contains(copy.Node) ? line.WhyHeld ?? "" : copy.Note;
+
     /// <summary>Without a quorum, a node knows only its own server: the others may have another primary.</summary>
     private static Cell[] Cells(ClusterStatus status, DatabaseLine line, CopyLine copy) =>
-        status.Cluster.HasQuorum ? [Role(line, copy), Behind(copy), Age(copy), TakesOver(line, copy), copy.Note]
+        status.Cluster.HasQuorum
+            ? [Role(line, copy), Behind(copy), Age(copy), TakesOver(line, copy), WhyNot(line, copy)]
         : copy.Node == status.Cluster.Node ? [Role(line, copy), "-", "-", "-", copy.Note]
         : [new Cell("unknown", Tone.Warn), "-", "-", "-", ""];
 

@@ -71,6 +71,9 @@ public sealed class Forecast
             _lostAt[node] = -DeadAfter;
     }
 
+    /// <summary>The nodes of a pair have no default gateway to ask, which the log does not know.</summary>
+    public bool LacksGateway { get; init; }
+
     /// <summary>The state after everything that has happened so far.</summary>
     public ClusterState State => _leader.State;
 
@@ -313,7 +316,7 @@ public sealed class Forecast
 
     private bool MayGoAlone =>
         Pairs.IsArmed(State)
-        && !Pairs.IgnoresGateways(State)
+        && !(LacksGateway || Pairs.IgnoresGateways(State))
         && _lostAt.Count == 1
         && Pairs.CanProveLoss(State, _lostAt.Keys.First());
 

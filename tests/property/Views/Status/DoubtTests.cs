@@ -6,6 +6,7 @@ using Drcm.Simulation.Cluster.Statements;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Configuration.Describing;
 using Drcm.StateMachine.Configuration.Model;
+using Drcm.StateMachine.Views.Forecasts;
 using Drcm.StateMachine.Views.Status;
 using Drcm.StateMachine.Views.Status.Building;
 using Drcm.StateMachine.Views.Status.Findings;
@@ -175,6 +176,8 @@ public sealed class DoubtTests
 
         Assert.StartsWith(promise, DatabaseFindings.Takeover(status.Databases[0]), StringComparison.Ordinal);
         Assert.Equal(lacksRouter ? ["n2 has no default gateway to ask"] : [], ForecastDoubts.OfLoss(status).ToArray());
+        var forecast = new Forecast(seen.State, seen.View, RunTimes.None) { LacksGateway = lacksRouter };
+        Assert.Equal(!lacksRouter, forecast.After(new WhatIf.NodeLost(N1)).HasQuorum);
     }
 
     private static World After(ClusterDefinition definition, params string[] faults)
