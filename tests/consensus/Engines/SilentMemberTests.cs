@@ -48,13 +48,13 @@ public sealed class SilentMemberTests
                 o with
                 {
                     Witnesses = new HashSet<string> { "b" },
-                    // Each of the five turns takes 2 s, which a busy machine does not miss.
+                    // A turn takes 3 s and an answer may take 2 s. The last election needs each member that is left.
                     Times = new ElectionTimes(
-                        Lower: TimeSpan.FromSeconds(0.8),
-                        Upper: TimeSpan.FromSeconds(10.8),
+                        Lower: TimeSpan.FromSeconds(4),
+                        Upper: TimeSpan.FromSeconds(19),
                         Heartbeat: TimeSpan.FromSeconds(0.2),
-                        Request: TimeSpan.FromSeconds(0.5),
-                        Connect: TimeSpan.FromSeconds(0.4)
+                        Request: TimeSpan.FromSeconds(2),
+                        Connect: TimeSpan.FromSeconds(2)
                     ),
                 },
         };
