@@ -108,6 +108,32 @@ public sealed class FullDiskTests
             leader.AppendAsync(LogVersion.Any, LogClusterExtensions.Bytes(text), limit.Token).AsTask();
     }
 
+    /// <summary>The engine names this member as leader until there is another one, and here there is none.</summary>
+    [Fact]
+    public async Task Confirm_LeaderStepsDownMeanwhile_HasNoIndexAndTheMemberLeadsAgain()
+    {
+        using var limit = new Limit();
+        await using var cluster = new DotNextLogCluster("a") { Files = n => _files[n] };
+        await cluster.RestartAsync("a", limit.Token);
+        var leader = cluster.Log(await cluster.LeaderAsync(limit.Token));
+        var confirming = new TaskCompletionSource<Task<long?>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _files["a"].Refuses = what =>
+        {
+            // No round ends before this write does.
+            if (!confirming.Task.IsCompleted && what.EndsWith(".log", StringComparison.Ordinal))
+                confirming.SetResult(leader.ConfirmAsync(limit.Token).AsTask());
+            return confirming.Task.IsCompleted ? NoSpace() : null;
+        };
+
+        await leader.AppendAsync(LogVersion.Any, LogClusterExtensions.Bytes("dropped"), limit.Token);
+
+        Assert.Null(await await confirming.Task.WaitAsync(limit.Token));
+        _files["a"].Refuses = null;
+        await cluster.LeaderAsync(limit.Token);
+        var last = await leader.AppendNextAsync(LogVersion.Any, "last", limit.Token);
+        Assert.Equal(last, await leader.ConfirmAsync(limit.Token));
+    }
+
     private async Task<DotNextLogCluster> StartAsync(CancellationToken cancellationToken)
     {
         var cluster = new DotNextLogCluster([.. _files.Keys]) { Files = n => _files[n] };

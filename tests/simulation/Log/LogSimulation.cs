@@ -122,6 +122,12 @@ internal static class LogSimulation
 
     private static void Tell(int seed, History history)
     {
+        foreach (var note in history.Notes.TakeLast(StoryLines))
+        {
+            Console.WriteLine($"    {note}");
+        }
+
+        // After the story, because a failed run shows only the end of its output.
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -131,11 +137,6 @@ internal static class LogSimulation
         foreach (var violation in history.Violations.Take(5))
         {
             Console.WriteLine($"  {violation}");
-        }
-
-        foreach (var note in history.Notes.TakeLast(StoryLines))
-        {
-            Console.WriteLine($"    {note}");
         }
     }
 }

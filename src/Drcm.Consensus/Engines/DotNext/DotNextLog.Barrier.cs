@@ -56,19 +56,26 @@ public sealed partial class DotNextLog
 
     /// <summary>On the leader: returns an index that covers everything committed before the call. Returns null if this
     /// member does not lead.</summary>
+    /// <remarks>The engine's <c>ApplyReadBarrierAsync</c> must not be used. If the leader steps down meanwhile, it
+    /// spins until another one is known, and it may do so under the lock that this would need.</remarks>
     internal async ValueTask<long?> ConfirmAsync(CancellationToken cancellationToken)
     {
         var before = Leadership;
-        try
-        {
-            await _engine!.ApplyReadBarrierAsync(ReadBarrierType.Strong, cancellationToken);
-        }
-        catch (Exception e) when (e is NotLeaderException or QuorumUnreachableException or IOException)
+        if (!before.IsSelf)
         {
             return null;
         }
 
-        return before.IsSelf && Leadership == before ? _committed.AppliedIndex : null;
+        try
+        {
+            await _engine!.ForceReplicationAsync(cancellationToken);
+        }
+        catch (Exception e) when (e is NotLeaderException or ObjectDisposedException)
+        {
+            return null;
+        }
+
+        return Leadership == before ? _store!.CommitIndex : null;
     }
 
     private async ValueTask<long?> AskAsync(string leader, Task change, CancellationToken cancellationToken)

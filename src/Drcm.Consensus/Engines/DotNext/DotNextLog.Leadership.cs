@@ -34,6 +34,8 @@ public sealed partial class DotNextLog
             var term = CurrentTerm;
             if (!await CommitBarrierAsync(term, token))
             {
+                // The next attempt may fail at once too, until another task has made this member step down.
+                await Task.Yield();
                 continue;
             }
 
