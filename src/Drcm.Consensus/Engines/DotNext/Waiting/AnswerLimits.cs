@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DotNext.Buffers;
 using Drcm.Consensus.Transport;
 using Microsoft.AspNetCore.Connections;
 
@@ -18,6 +19,8 @@ internal sealed class AnswerLimits(ILogTransport transport, DiskWaits disks, Eng
     )
     {
         var connection = await transport.Outgoing.ConnectAsync(endpoint, cancellationToken);
+        // A cancelled request frees the connection's buffers while another one still uses them, so they have no pool.
+        connection.Features.Set<MemoryAllocator<byte>>(static length => new(new byte[length]));
         var pipe = LimitedPipe.Asking(connection, disks.AnswerMax, () => MoreTimeFor(endpoint));
         _outgoing[pipe] = endpoint;
         connection.ConnectionClosed.Register(() => _outgoing.TryRemove(pipe, out _));
