@@ -69,7 +69,7 @@ peer_group() {
 
 peer_settings() { drcm --version; }
 
-peer_owner() { drcm status --json | jq -r '.slots[] | select(.resource == "service:db" and .phase == "started").owner'; }
+peer_owner() { drcm status --json | jq -r '.slots[] | select(.kind == "service" and .phase == "started").owner'; }
 
 peer_ready() { drcm status --json | jq -e 'all(.nodes[]; .status == "up")' >/dev/null && [[ -n $(peer_owner) ]]; }
 
