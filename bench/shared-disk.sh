@@ -46,6 +46,7 @@ drcm_configuration() {
 
 peer_install() { # K
     hosts install "$1" "${DRCM_PACKAGE:?the package of drcm}" >&2
+    [[ ${DRCM_AGENTS-} = ocf ]] || hosts exec "$1" ln -s postgresql-15-main.log "$PGLOG"
     drcm_configuration | hosts exec "$1" install -m 600 /dev/stdin /etc/drcm/cm.cfg
     hosts exec "$1" install /dev/stdin /usr/sbin/fence_strip <<'AGENT'
 #!/bin/sh
@@ -75,7 +76,7 @@ peer_ready() { drcm status --json | jq -e 'all(.nodes[]; .status == "up")' >/dev
 
 peer_move() { drcm resource move group:pg "h$1"; } # NEW
 
-peer_forget() { { drcm resource move group:pg; drcm resource clear group:pg; } >/dev/null || :; }
+peer_forget() { { drcm resource move group:pg; drcm resource clear group:pg; } >/dev/null 2>&1 || :; }
 
 peer_note() { :; }
 
