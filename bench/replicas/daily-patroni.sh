@@ -46,7 +46,8 @@ net=$1
 console -c 'pause shop'
 curl -fsS "http://$net.1$2:8008/switchover" -d "{\"leader\": \"n$2\", \"candidate\": \"n$3\"}" &
 until psql -X "host=$net.1$3 dbname=shop user=app password=app target_session_attrs=read-write" -c '' 2>/dev/null; do
-    kill -0 $!
+    kill -0 $! 2>/dev/null || wait $!
+    ((SECONDS < 120))
     sleep 0.02
 done
 sed -i "s/^shop = .*/shop = host=$net.1$3/" /etc/pgbouncer/pgbouncer.ini
