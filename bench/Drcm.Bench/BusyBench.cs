@@ -9,6 +9,9 @@ internal static class BusyBench
 {
     public const int Load = 20;
 
+    /// <summary>The daemons of this benchmark have no priority of their own, so the load gives way.</summary>
+    private const int Niceness = 10;
+
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(2);
 
     /// <summary>D = 160 ms.</summary>
@@ -18,16 +21,17 @@ internal static class BusyBench
     {
         await TakeoverBench.RunAsync(Fastest, runs, Victim.Follower);
         Console.WriteLine($"\nwith {Load} busy processes");
-        await UnderLoadAsync(async () =>
+        await UnderLoadAsync(Niceness, async () =>
         {
             await RestAsync();
             await TakeoverBench.RunAsync(Fastest, runs, Victim.Follower);
         });
     }
 
-    internal static async Task UnderLoadAsync(Func<Task> work)
+    internal static async Task UnderLoadAsync(int niceness, Func<Task> work)
     {
-        Process[] busy = [.. Enumerable.Range(0, Load).Select(_ => Process.Start("sha256sum", "/dev/zero"))];
+        string[] arguments = ["-n", $"{niceness}", "sha256sum", "/dev/zero"];
+        Process[] busy = [.. Enumerable.Range(0, Load).Select(_ => Process.Start("nice", arguments))];
         try
         {
             await work();

@@ -108,7 +108,7 @@ internal sealed class AddressRows(Figures figures, int runs)
         Contender[] all = keepalived is null ? [drcm] : [drcm, keepalived];
         var deaths = await Task.WhenAll(all.Select(contender => contender.DeathsAsync()));
         var owners = await Task.WhenAll(all.Select(contender => contender.OwnershipAsync()));
-        await BusyBench.UnderLoadAsync(() => Task.Delay(time));
+        await BusyBench.UnderLoadAsync(niceness: 0, () => Task.Delay(time));
         foreach (var (i, contender) in all.Index())
         {
             var hasStayed = await contender.OwnershipAsync() == owners[i];
