@@ -33,8 +33,10 @@ public sealed class FilesBesidePostgresStories
         await RemountAsync(shop, "rw");
         await ShopCluster.RunAsync(shop[1], $"drcm sync run www; echo 3 >{Www}/c; drcm node standby node1 --wait");
 
-        var files = await ShopCluster.RunAsync(shop[2], $"cat {Www}/* | xargs");
-        Assert.Equal(("1 2 3", "node2"), (files, (await shop.EventsAsync("database.promoted"))[^1].Node));
+        // Either replica may be ready first.
+        var promoted = (await shop.EventsAsync("database.promoted"))[^1].Node;
+        var heir = Assert.Single(shop.Hosts.Daemons.Skip(1), d => d.Name == promoted);
+        Assert.Equal("1 2 3", await ShopCluster.RunAsync(heir, $"cat {Www}/* | xargs"));
     }
 
     [Fact]
