@@ -226,6 +226,9 @@ public sealed record NodeState
     /// since. The log cannot record its own shutdown then, so its absence counts as one.</summary>
     public bool IsStranded { get; init; }
 
+    /// <summary>Its daemon is gone, or about to end.</summary>
+    internal bool IsOff => Status == NodeStatus.Down || Standby == StandbyKind.Shutdown;
+
     /// <summary>Whether other nodes vote in place of this one for a while.</summary>
     public VoteHandover Handover { get; init; }
 

@@ -40,7 +40,7 @@ public sealed record DirectoryCopy(LogIndex Token, bool HasAll)
     /// <summary>The wall clock at <see cref="BehindAt"/>, for people only.</summary>
     public DateTimeOffset BehindSince { get; init; }
 
-    /// <summary>Its host has booted, and no owner has shown itself since.</summary>
+    /// <summary>Its host has booted or its daemon was off, and no owner has shown itself since.</summary>
     public bool HasBooted { get; init; }
 
     /// <summary>The last push of the newest stop has failed.</summary>

@@ -56,7 +56,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
             }
             if (WaitLeft(row, known, node) > TimeSpan.Zero)
             {
-                var wait = $"{node} waits up to {Words.Seconds(row.Wait)} after its boot for {known.Writer}";
+                var wait = $"{node} waits up to {Words.Seconds(row.Wait)} after its start for {known.Writer}";
                 return Obstacle($"{wait} and its newer copy of {row.Name}", "that time is over");
             }
         }
@@ -161,9 +161,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         known.On(node).HasBooted
         && !HasOutlived(known, node)
         && known.IsCompleteOn(known.Writer)
-        && state.Nodes.GetValueOrDefault(known.Writer)
-            is { Status: NodeStatus.Down }
-                or { Standby: StandbyKind.Shutdown }
+        && state.Nodes.GetValueOrDefault(known.Writer) is { IsOff: true }
             ? row.Wait - view.UpFor.GetValueOrDefault(node)
             : TimeSpan.Zero;
 

@@ -205,7 +205,8 @@ internal static class DirectoryRecords
             if (!Candidates.Contains(e.Node) || Slot.IsPlacedOn(e.Node))
                 return known;
             var copy = node.IsReplaced && former.Identity != node.Identity ? DirectoryCopy.None : known.On(e.Node);
-            return known.With(e.Node, copy with { HasBooted = copy.HasBooted || former.BootId != node.BootId });
+            var wasOff = former.BootId != node.BootId || former.IsOff;
+            return known.With(e.Node, copy with { HasBooted = copy.HasBooted || wasOff });
         }
 
         private DirectoryState Hindered(DirectoryState known, NodeId node, bool isHindered) =>

@@ -143,6 +143,18 @@ public sealed class OldCopyStories
         Assert.Equal(N2, Slot(world).Owner);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
+    public void Start_OnlyTheDaemonsWereStopped_WaitsForTheLastOwnerToo(int seed)
+    {
+        var world = After(seed, "+3000 shutdown n1 - 20000\n+10000 shutdown n2 - 60000\n+15000 wait n1 - 1");
+
+        Assert.Equal((NodeStatus.Up, null), (world.Truth.Nodes[N1].Status, Slot(world).Owner));
+        Assert.True(world.RunUntil(() => Slot(world).IsPlaced, TimeSpan.FromSeconds(60)));
+        Assert.Equal(N2, Slot(world).Owner);
+    }
+
     /// <summary>A node serves before its start is in the log. In a pair, the other node may have left by then.</summary>
     [Theory]
     [InlineData(3, 0)]
