@@ -53,7 +53,8 @@ public interface IReplicatedLog : IAsyncDisposable
 
     /// <summary>Completes when this member can read everything that was committed anywhere in the cluster before the
     /// call. Waits while no leader has a majority.</summary>
-    ValueTask ReadBarrierAsync(CancellationToken cancellationToken);
+    /// <returns>A reader has all of that when it has reached this index; 0: there is nothing to read.</returns>
+    ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken);
 
     /// <summary>Whether this node is a member of the log.</summary>
     LogRole Role { get; }

@@ -235,7 +235,7 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// not contain it.</summary>
     private async Task TellUpToDateAsync(CancellationToken cancellationToken)
     {
-        await parts.Log.ReadBarrierAsync(cancellationToken);
+        await parts.Loop.CatchUpAsync(parts.Log, cancellationToken);
         parts.Loop.UpToDate();
         _upToDate.TrySetResult();
         await FollowFormerSpoolAsync(cancellationToken);

@@ -199,15 +199,14 @@ public sealed partial class ClusterLog : IReplicatedLog
     }
 
     /// <inheritdoc/>
-    public async ValueTask ReadBarrierAsync(CancellationToken cancellationToken)
+    public async ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             var (switched, log) = (_switched.Next, Current);
             try
             {
-                await log.ReadBarrierAsync(cancellationToken);
-                return;
+                return await log.ReadBarrierAsync(cancellationToken);
             }
             // A log that is replaced while it waits for an answer may throw either exception.
             catch (Exception e)

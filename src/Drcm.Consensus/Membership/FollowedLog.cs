@@ -107,7 +107,7 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         }
     }
 
-    public async ValueTask ReadBarrierAsync(CancellationToken cancellationToken)
+    public async ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         var backOff = BackOffMin;
@@ -122,7 +122,9 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
 
             if (target is { } index && answer.UpTo >= index)
             {
-                return;
+                // A leader of an earlier release may name an entry that no reader gets, and none may follow it.
+                var from = index == 0 ? answer : await AskAsync(new(index - 1, 0, 0), either.Token, cancellationToken);
+                return from.Entries.Count > 0 || from.Snapshot is not null ? index : Tip.Index;
             }
 
             await WaitAsync(backOff, either.Token, cancellationToken);

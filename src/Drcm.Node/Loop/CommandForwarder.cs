@@ -198,8 +198,8 @@ internal sealed class CommandForwarder
         timeout.CancelAfter(Patience.For(ControlProtocol.CommandTimeout / 2));
         try
         {
-            await _log.ReadBarrierAsync(timeout.Token);
-            var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(timeout.Token);
+            await _loop.CatchUpAsync(_log, timeout.Token);
+            var state = _loop.State;
             if (
                 CanonicalText.AreOfSameFile(state.DefinitionText, configure.Definition)
                 && state.ConfigurationFile == configure.File

@@ -92,6 +92,15 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>Completes when the next entry is applied. Take it before reading <see cref="State"/>.</summary>
     public Task NextState => _nextState.Task;
 
+    /// <summary>Completes when <see cref="State"/> has everything that was committed before the call. The barrier
+    /// alone only says that it can be read.</summary>
+    public async Task CatchUpAsync(IReplicatedLog log, CancellationToken cancellationToken)
+    {
+        var index = await log.ReadBarrierAsync(cancellationToken);
+        while (NextState is var next && State.Version.Value < index)
+            await next.WaitAsync(cancellationToken);
+    }
+
     public void Start()
     {
         _parts.Disk?.Start();

@@ -145,7 +145,7 @@ internal static class LogChecks
         foreach (var name in cluster.Running.ToList())
         {
             version = await leader.AppendNextAsync(version, $"before {name}", cancellationToken);
-            await cluster[name].ReadBarrierAsync(cancellationToken);
+            Assert.Equal(version, await cluster[name].ReadBarrierAsync(cancellationToken));
             using var atOnce = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             await using var reader = cluster[name]
                 .ReadCommittedAsync(version - 1, atOnce.Token)

@@ -160,6 +160,18 @@ public sealed partial class InMemoryCluster
         }
     }
 
+    /// <summary>Index of the newest effective entry.</summary>
+    internal long Version
+    {
+        get
+        {
+            lock (_sync)
+            {
+                return _gate.Version;
+            }
+        }
+    }
+
     /// <summary>Index that a new read barrier has to wait for; null while the member cannot reach a leader.</summary>
     internal long? BarrierIndex(string name)
     {

@@ -91,7 +91,7 @@ public sealed class InMemoryLog : IReplicatedLog
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask ReadBarrierAsync(CancellationToken cancellationToken)
+    public async ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken)
     {
         long? target = null;
         while (true)
@@ -101,7 +101,7 @@ public sealed class InMemoryLog : IReplicatedLog
             target ??= _cluster.BarrierIndex(Name);
             if (target is { } index && Volatile.Read(ref _visibleIndex) >= index)
             {
-                return;
+                return _cluster.Version;
             }
 
             await Task.WhenAny(change, leadership).WaitAsync(cancellationToken);

@@ -266,7 +266,7 @@ public sealed class ClusterLogTests
         await cluster.StopAsync("a");
         var mark = await cluster.AppendAsync("without a", limit.Token);
         Assert.Equal("without a", (await reading)[^1].Text());
-        await cluster["learner"].ReadBarrierAsync(limit.Token);
+        Assert.Equal(mark, await cluster["learner"].ReadBarrierAsync(limit.Token));
         await cluster.StartAsync(limit.Token, "a");
         await cluster.StopAsync("b");
         Assert.Equal(mark, (await cluster["learner"].ReadUpToAsync(mark, limit.Token))[^1].Index);

@@ -43,6 +43,21 @@ public sealed class FollowedLogTests : IPeerRequests
         Assert.Equal(0, _asked.Reader.Count);
     }
 
+    [Theory]
+    [InlineData(true, 7)]
+    [InlineData(false, 0)]
+    public async Task ReadBarrier_LeaderNamesAnIndex_GivesItOnlyIfAReaderGetsThere(bool isEffective, long expected)
+    {
+        await using var log = new FollowedLog("learner", this, () => ["voter"]);
+        var position = new FollowAnswer(1, "voter", 7, MemberList.Empty, [], null);
+        var entries = position with { Entries = isEffective ? [new CommittedEntry(7, 1, new byte[] { 42 })] : [] };
+        await _answers.Writer.WriteAsync(position.ToBytes(), Test);
+        await _answers.Writer.WriteAsync(JoinRequest.WriteAnswer(7), Test);
+        await _answers.Writer.WriteAsync(entries.ToBytes(), Test);
+
+        Assert.Equal(expected, await log.ReadBarrierAsync(Test));
+    }
+
     async ValueTask<ReadOnlyMemory<byte>> IPeerRequests.AskAsync(
         string member,
         byte kind,
@@ -50,7 +65,8 @@ public sealed class FollowedLogTests : IPeerRequests
         CancellationToken cancellationToken
     )
     {
-        await _asked.Writer.WriteAsync(FollowRequest.Read(request.Span)!.Value, cancellationToken);
+        if (kind == RequestKinds.Follow)
+            await _asked.Writer.WriteAsync(FollowRequest.Read(request.Span)!.Value, cancellationToken);
         return await _answers.Reader.ReadAsync(cancellationToken);
     }
 

@@ -53,6 +53,21 @@ public sealed class MemberChangeTests
     }
 
     [Fact]
+    public async Task ReadBarrier_NewestEntryIsAMemberList_GivesTheEntryBeforeIt()
+    {
+        using var limit = new Limit();
+        await using var cluster = new GrowingCluster("a", "b");
+        await cluster.StartAsync(limit.Token, "a");
+        var version = await (await cluster.LeaderAsync(limit.Token)).AppendNextAsync(0, "alone", limit.Token);
+        await cluster.StartToJoinAsync("b", "a", limit.Token);
+
+        await cluster.AddAsync("b", limit.Token);
+
+        Assert.Equal(version, await cluster["a"].ReadBarrierAsync(limit.Token));
+        Assert.Equal(version, await cluster["b"].ReadBarrierAsync(limit.Token));
+    }
+
+    [Fact]
     public async Task Restart_AfterChanges_StoredMembersCountAndNotTheGivenOnes()
     {
         using var limit = new Limit();

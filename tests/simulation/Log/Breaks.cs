@@ -58,7 +58,7 @@ internal static class Breaks
         public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
             Inner.CompactAsync(index, state, cancellationToken);
 
-        public virtual ValueTask ReadBarrierAsync(CancellationToken cancellationToken) =>
+        public virtual ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken) =>
             Inner.ReadBarrierAsync(cancellationToken);
 
         public LogRole Role => Inner.Role;
@@ -118,7 +118,7 @@ internal static class Breaks
 
     private sealed class BarrierDoesNothing(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+        public override ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken) => new(0);
     }
 
     private sealed class DropsAnEntry(IReplicatedLog inner) : Wrapper(inner)

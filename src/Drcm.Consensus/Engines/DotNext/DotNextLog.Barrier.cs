@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Drcm.Consensus.Engines.DotNext;
@@ -24,7 +25,7 @@ public sealed partial class DotNextLog
     private int _barrierAnswers;
 
     /// <inheritdoc/>
-    public async ValueTask ReadBarrierAsync(CancellationToken cancellationToken)
+    public async ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         while (true)
@@ -40,7 +41,7 @@ public sealed partial class DotNextLog
             if (index is { } confirmed)
             {
                 await _committed.WaitForAsync(confirmed, either.Token);
-                return;
+                return _committed.Version;
             }
         }
     }
@@ -54,8 +55,8 @@ public sealed partial class DotNextLog
         return null;
     }
 
-    /// <summary>On the leader: returns an index that covers everything committed before the call. Returns null if this
-    /// member does not lead.</summary>
+    /// <summary>On the leader: returns the newest effective index, which covers everything committed before the call.
+    /// Returns null if this member does not lead.</summary>
     /// <remarks>The engine's <c>ApplyReadBarrierAsync</c> must not be used. If the leader steps down meanwhile, it
     /// spins until another one is known, and it may do so under the lock that this would need.</remarks>
     internal async ValueTask<long?> ConfirmAsync(CancellationToken cancellationToken)
@@ -69,13 +70,14 @@ public sealed partial class DotNextLog
         try
         {
             await _engine!.ForceReplicationAsync(cancellationToken);
+            await ((IAuditTrail)_log!).WaitForApplyAsync(_store!.CommitIndex, cancellationToken);
         }
-        catch (Exception e) when (e is NotLeaderException or ObjectDisposedException)
+        catch (Exception e) when (e is NotLeaderException or ObjectDisposedException or LogDamagedException)
         {
             return null;
         }
 
-        return Leadership == before ? _store!.CommitIndex : null;
+        return Leadership == before ? _committed.Version : null;
     }
 
     private async ValueTask<long?> AskAsync(string leader, Task change, CancellationToken cancellationToken)

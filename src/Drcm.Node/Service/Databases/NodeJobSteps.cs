@@ -155,8 +155,8 @@ internal sealed class NodeJobSteps
     private async Task ReloadAsync(LocalReplica copy)
     {
         using var timeout = new CancellationTokenSource(HoldTime);
-        await _log.ReadBarrierAsync(timeout.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // The loop answers after it has applied the entries in its queue.
+        await _loop.CatchUpAsync(_log, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // The loop answers after it has passed the new state on to the replica.
         _ = await _loop.AskAsync((core, _) => core.State);
         await copy.ReloadAsync(CancellationToken.None);
     }

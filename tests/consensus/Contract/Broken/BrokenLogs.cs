@@ -107,7 +107,7 @@ internal sealed class AcceptsOnFollowers(IReplicatedLog inner) : LogWrapper(inne
 /// <summary>Mistake: the read barrier does not wait.</summary>
 internal sealed class BarrierDoesNothing(IReplicatedLog inner) : LogWrapper(inner)
 {
-    public override ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+    public override ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken) => new(0);
 }
 
 internal sealed class NeverResigns(IReplicatedLog inner) : LogWrapper(inner)

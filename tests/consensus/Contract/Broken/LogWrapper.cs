@@ -29,7 +29,7 @@ internal abstract class LogWrapper(IReplicatedLog inner) : IReplicatedLog
         CancellationToken cancellationToken
     ) => Inner.CompactAsync(index, state, cancellationToken);
 
-    public virtual ValueTask ReadBarrierAsync(CancellationToken cancellationToken) =>
+    public virtual ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken) =>
         Inner.ReadBarrierAsync(cancellationToken);
 
     public LogRole Role => Inner.Role;

@@ -74,7 +74,7 @@ internal sealed class GrowingLog : IReplicatedLog
     public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) =>
         throw new NotSupportedException();

@@ -34,6 +34,19 @@ public sealed class NodeLoopTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    public async Task CatchUpAsync_BarrierIsPassedBeforeTheEntryIsApplied_WaitsForTheEntry()
+    {
+        await using var log = new RefusingLog { NewestIndex = _cluster.State.Version.Value + 1 };
+
+        var caughtUp = _cluster.Loop.CatchUpAsync(log, TestContext.Current.CancellationToken);
+
+        Assert.False(caughtUp.IsCompleted);
+        _cluster.Append(new EventBatch(Time.Wall, "user:test", [new(new MaintenanceEntered(), "asked")]));
+        _cluster.RunUntil(() => _cluster.Loop.State.InMaintenance);
+        await caughtUp;
+    }
+
+    [Fact]
     public void StepOnce_PollOfADatabaseDoesNotEnd_KeepAlivesSayThatItHangs()
     {
         var row = new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = "17/main" };

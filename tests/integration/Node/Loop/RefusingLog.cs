@@ -2,7 +2,7 @@ using Drcm.Consensus;
 
 namespace Drcm.Integration.Tests.Node.Loop;
 
-/// <summary>A log that can only be compacted, and refuses that at first.</summary>
+/// <summary>A log without entries that refuses to be compacted at first.</summary>
 internal sealed class RefusingLog : IReplicatedLog
 {
     public int Refusals { get; set; }
@@ -10,6 +10,8 @@ internal sealed class RefusingLog : IReplicatedLog
     public List<long> Asked { get; } = [];
 
     public Leadership Leadership { get; init; }
+
+    public long NewestIndex { get; init; }
 
     public LogRole Role => LogRole.Voter;
 
@@ -37,7 +39,7 @@ internal sealed class RefusingLog : IReplicatedLog
     public IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<long> ReadBarrierAsync(CancellationToken cancellationToken) => new(NewestIndex);
 
     public ValueTask ResignAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
