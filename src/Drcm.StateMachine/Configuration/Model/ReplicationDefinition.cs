@@ -43,7 +43,7 @@ public sealed record ReplicationDefinition
     /// push.</summary>
     public TimeSpan Handover { get; init; }
 
-    /// <summary>How long a node that has booted waits for the last owner (<c>wait</c>).</summary>
+    /// <summary>How long a node that was off waits for the last owner (<c>wait</c>).</summary>
     public TimeSpan Wait { get; init; }
 
     /// <summary>KiB/s (<c>bandwidth</c>); 0: no limit.</summary>

@@ -155,7 +155,7 @@ internal sealed class OldCopies(ClusterState state, LeaderView view) : ReplicaRu
         from risks in RisksOfMove(topology.Unit, placement.Refuge(Running.With(state, topology, slot)))
         select risks;
 
-    /// <summary>How much longer a node that has booted waits for the last owner, which is away. After everything was
+    /// <summary>How much longer a node that was off waits for the last owner, which is away. After everything was
     /// off, that one probably boots too.</summary>
     public TimeSpan WaitLeft(ReplicatedFiles row, DirectoryState known, NodeId node) =>
         known.On(node).HasBooted

@@ -111,7 +111,7 @@ public sealed record SyncLine(
 /// <param name="IsBehind">True if the copy has missed pushes, or was never complete.</param>
 /// <param name="BehindSince">Since when it misses them; null: it does not, or was never complete.</param>
 /// <param name="HoldsFailback">True if nothing fails back to this node, because last pushes keep failing.</param>
-/// <param name="AwaitsWriter">True if the node has booted, and waits for the one that has run the slot last.</param>
+/// <param name="AwaitsWriter">True if the node was off, and waits for the one that has run the slot last.</param>
 /// <param name="IsHeld">True if it has changes that the writer lacks, so that no push touches it.</param>
 /// <param name="Through">It has all writes up to this time; null: not known. For the writer: the copy on which it has
 /// started after a takeover.</param>

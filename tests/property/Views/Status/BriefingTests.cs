@@ -44,6 +44,20 @@ public sealed class BriefingTests
     }
 
     [Fact]
+    public void Of_SlotOfAnOldCopyWaitsForAnother_AdvisesNoPush()
+    {
+        var copy = new DirectoryCopyLine("www", "service:site@n2", "n2", "n1", true, null, false, true, false);
+
+        var briefs = Briefing.Of(StatusOf(Play(StoreFails)) with { DirectoryCopies = [copy] });
+
+        Assert.Equal(
+            "n2 waits some time for a newer copy of www, and n1 has the newest files; "
+                + "drcm resource move service:site@n2 n2 --accept-loss serves the old ones.",
+            Assert.Single(briefs, brief => brief.Root?.Code == "copy-behind").Cause
+        );
+    }
+
+    [Fact]
     public void Of_CheckIsBadEverywhereAndAllRuns_ItIsTheCause()
     {
         var run = Play(

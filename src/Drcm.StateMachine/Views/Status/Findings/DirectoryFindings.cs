@@ -77,15 +77,17 @@ internal static class DirectoryFindings
     {
         var what = copy switch
         {
-            { AwaitsWriter: true } => $"{copy.Node} has booted, and waits some time for the newer copy of {copy.Name}",
+            { AwaitsWriter: true } => $"{copy.Node} waits some time for a newer copy of {copy.Name}",
             { BehindSince: { } since } =>
                 $"{copy.Node} has missed the pushes of {copy.Name} since {TimeText.Short(since, status.At)}",
             _ => $"{copy.Node} has no complete copy of {copy.Name}",
         };
         var unit = UnitOf(status, copy);
-        var serves = FindingWords
-            .Lines(status, [unit])
-            .All(slot =>
+        var lines = FindingWords.Lines(status, [unit]).ToList();
+        // A briefing has no line for a slot that waits for another one.
+        var serves =
+            lines.Count > 0
+            && lines.TrueForAll(slot =>
                 slot.IsRunning
                 && !status.Unfit.Any(line => line.Slots.Contains(slot.Slot))
                 && !status.Links.Any(line => line.Slots.Contains(slot.Slot))
