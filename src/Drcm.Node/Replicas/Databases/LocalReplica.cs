@@ -50,11 +50,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     private readonly SemaphoreSlim _wakeUp = new(0);
     private readonly CancellationTokenSource _stopLoop = new();
     private readonly LastingProblem _orderProblem;
-    private readonly LastingProblem _replicaProblem;
-    private readonly LastingProblem _archiveProblem;
-    private readonly LastingProblem _settingsProblem;
-    private readonly LastingProblem _promotionProblem;
-    private readonly LastingProblem _hookProblem;
+    private readonly ReportedProblems _reportedProblems;
     private readonly Handover _handover = new();
     private readonly Task _controlLoop;
     private volatile DatabaseState? _database;
@@ -92,8 +88,7 @@ internal sealed class LocalReplica : IAsyncDisposable
     {
         Time = time ?? TimeProvider.System;
         _reportChangedAt = Time.GetTimestamp();
-        (_orderProblem, _replicaProblem, _archiveProblem) = (new(Time), new(Time), new(Time));
-        (_settingsProblem, _promotionProblem, _hookProblem) = (new(Time), new(Time), new(Time));
+        (_orderProblem, _reportedProblems) = (new(Time), new(row.Id, Time));
         (Hooks, _primaryWatch, _onPolled) = (hooks, watch, onPolled);
         (_self, Row, _servers, _onChanged, _onNewServer) = (self, row, servers, onChanged, onNewServer);
         (_database, _isMaintained) = (database, isMaintained);
@@ -122,20 +117,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// waits a few seconds for it to clear, instead of failing at once.</summary>
     public bool IsProblemOld => _orderProblem.IsOld;
 
-    /// <summary>The problems that have lasted, as the leader receives them: at most one text per subject.</summary>
-    public IEnumerable<UnfitReport> Unfit =>
-        (
-            ((string What, string? Why)[])
-                [
-                    (Row.Id.ToString(), _replicaProblem.Text),
-                    (DatabaseRemarks.Archive(Row.Id.Nickname), _archiveProblem.Text),
-                    (DatabaseRemarks.Settings(Row.Id.Nickname), _settingsProblem.Text),
-                    (DatabaseRemarks.Promotion(Row.Id.Nickname), _promotionProblem.Text),
-                    (DatabaseRemarks.Clients(Row.Id.Nickname), _hookProblem.Text),
-                ]
-        )
-            .Where(u => u.Why is not null)
-            .Select(u => new UnfitReport(u.What, u.Why!));
+    /// <inheritdoc cref="ReportedProblems.Lasting"/>
+    public IEnumerable<UnfitReport> Unfit => _reportedProblems.Lasting;
 
     /// <summary>Whether the server serves clients as primary under the newest promotion.</summary>
     public bool IsPrimary =>
@@ -372,7 +355,9 @@ internal sealed class LocalReplica : IAsyncDisposable
                 break;
             }
             Hooks.See(IsPrimary);
-            TrackProblems(problem);
+            _ = _orderProblem.See(problem);
+            if (_reportedProblems.See(problem, _driver?.Problems ?? [], Hooks.Problem))
+                _onChanged();
             Interlocked.Exchange(ref _nextPoll, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             using var timer = Time.CreateTimer(_ => LookAgain(), null, NextPollInterval(), Timeout.InfiniteTimeSpan);
             await _wakeUp.WaitAsync(_stopLoop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -474,22 +459,6 @@ internal sealed class LocalReplica : IAsyncDisposable
             _reportChangedAt = Time.GetTimestamp();
         Report = report;
         _onChanged();
-    }
-
-    private void TrackProblems(string? problem)
-    {
-        _ = _orderProblem.See(problem);
-        var problems = _driver?.Problems ?? [];
-        bool[] changes =
-        [
-            _replicaProblem.See(problem ?? problems.TextFor(ProblemEffects.NeedsRepair)),
-            _archiveProblem.See(problems.TextFor(ProblemEffects.BackupsAtRisk)),
-            _settingsProblem.See(problems.TextFor(ProblemEffects.DiffersFromPrimary)),
-            _promotionProblem.See(problems.TextFor(ProblemEffects.PromotionAtRisk)),
-            _hookProblem.See(Hooks.Problem),
-        ];
-        if (changes.Contains(true))
-            _onChanged();
     }
 
     private TimeSpan NextPollInterval()

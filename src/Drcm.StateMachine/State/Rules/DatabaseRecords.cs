@@ -68,7 +68,7 @@ internal static class DatabaseRecords
         );
     }
 
-    /// <summary>Rule 6: a promotion empties S.</summary>
+    /// <summary>Rule 6: a promotion empties the list of successors.</summary>
     public static Outcome Apply(ClusterState state, EventContext context, DatabasePromoted e)
     {
         var database = Of(state, e.Database);

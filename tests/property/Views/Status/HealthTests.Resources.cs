@@ -1,3 +1,4 @@
+using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching.Status;
 using Drcm.StateMachine.Leases.KeepAlive;
 using Drcm.StateMachine.State;
@@ -322,5 +323,38 @@ public sealed partial class HealthTests
 
         Assert.Equal(level, health.Level);
         Assert.Equal(sentence, Assert.Single(health.Sentences));
+    }
+
+    [Theory]
+    [InlineData("web", 40)]
+    [InlineData("a-rather-long-nickname-of-an-address", 40)]
+    [InlineData("a-rather-long-nickname-of-an-address-in-the-second-data-centre", 80)]
+    public void Drawn_NarrowTerminal_ShowsTheOwner(string nickname, int width)
+    {
+        var slot = new SlotLine(
+            "",
+            "ip",
+            nickname,
+            "n1",
+            "standby2",
+            SlotPhase.Started,
+            7,
+            null,
+            "",
+            [new FailureLine("n1", 4)],
+            "",
+            true,
+            false,
+            null,
+            ["standby2"],
+            ""
+        );
+        using var output = new StringWriter();
+        var console = Terminal.Draw(output, isAnsi: false);
+        console.Profile.Width = width;
+
+        console.Write(StatusPage.Drawn(Good with { Slots = [slot] }, width));
+
+        Assert.Matches(@"\bOWNER\b[^$]*\bstandby2\b", output.ToString());
     }
 }

@@ -1,4 +1,3 @@
-using Drcm.Cli.Shell.Output;
 using Drcm.Cli.Watching.Status;
 using Drcm.Property.Tests.Configuration;
 using Drcm.StateMachine;
@@ -416,39 +415,6 @@ public sealed partial class HealthTests
 
         Assert.Equal(sentence, health.Sentences[^1]);
         Assert.Equal(hasQuorum ? 1 : 2, health.Sentences.Count);
-    }
-
-    [Theory]
-    [InlineData("web", 40)]
-    [InlineData("a-rather-long-nickname-of-an-address", 40)]
-    [InlineData("a-rather-long-nickname-of-an-address-in-the-second-data-centre", 80)]
-    public void Drawn_NarrowTerminal_ShowsTheOwner(string nickname, int width)
-    {
-        var slot = new SlotLine(
-            "",
-            "ip",
-            nickname,
-            "n1",
-            "standby2",
-            SlotPhase.Started,
-            7,
-            null,
-            "",
-            [new FailureLine("n1", 4)],
-            "",
-            true,
-            false,
-            null,
-            ["standby2"],
-            ""
-        );
-        using var output = new StringWriter();
-        var console = Terminal.Draw(output, isAnsi: false);
-        console.Profile.Width = width;
-
-        console.Write(StatusPage.Drawn(Good with { Slots = [slot] }, width));
-
-        Assert.Matches(@"\bOWNER\b[^$]*\bstandby2\b", output.ToString());
     }
 
     /// <summary>The node works without these privileges, so it stays healthy. Privileges with the same effect share one

@@ -6,7 +6,10 @@ namespace Drcm.Node.Replicas.Directories.Sending;
 
 /// <summary>The step before an owner's first push to a node. A scan names what differs, the receiver says which of its
 /// files may exist nowhere else, and those get a second name in its set-aside folder.</summary>
-/// <param name="judge">Asks the receiver about names, as in <see cref="PeerQuestion.Names"/>.</param>
+/// <remarks>Files that the owner never had, or has lost, go to a subfolder of their own. The others are set aside as a
+/// precaution.</remarks>
+/// <param name="judge">Asks the receiver about names. Each begins with 1 if the owner has changed that file, otherwise
+/// with 0. The answer has one digit for each name: its <see cref="FileFate"/>.</param>
 internal sealed class Keeping(
     RsyncRuns runs,
     RsyncWords words,
@@ -17,6 +20,7 @@ internal sealed class Keeping(
     /// <summary>Characters of the names in one request, each of which may take six bytes there.</summary>
     private const int RequestCharsMax = 100_000;
 
+    /// <summary>The names that wait to be set aside, by <see cref="FileFate"/>.</summary>
     private readonly List<string>[] _kept =
     [
         [],
@@ -25,7 +29,7 @@ internal sealed class Keeping(
     ];
     private long? _room = permission.Room;
 
-    /// <param name="began">As in <see cref="CopyLine"/>.</param>
+    /// <param name="began">The wall-clock time, in ticks, from which the resource may have changed files here.</param>
     /// <param name="spool">A folder for the names, of which there may be millions.</param>
     /// <exception cref="PushException">Not all files are kept.</exception>
     public async Task RunAsync(Transfer transfer, long began, string spool)
@@ -51,7 +55,7 @@ internal sealed class Keeping(
             }
         }
 
-        // A copy has more files than its owner, whatever that has done.
+        // If pushes do not delete, a file that only the receiver has is no sign of a loss.
         bool IsChanged(string name) =>
             tree.ChangedNear(name) > began || (!deletes && tree.Look(name).Kind == FileKind.Missing);
     }

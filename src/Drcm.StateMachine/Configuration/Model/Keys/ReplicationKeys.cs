@@ -114,8 +114,8 @@ internal static class ReplicationKeys
             TimeSpan.FromMinutes(2),
             r => r.Wait,
             (r, value) => r with { Wait = value },
-            "After all nodes were off: how long the resource waits for its last owner, before it starts on an older "
-                + "copy.",
+            "After drcm was off on all nodes: how long the resource waits for its last owner, before it starts on an "
+                + "older copy.",
             "wait=600",
             FeatureLevel.Sixth,
             leftOut: "120"
