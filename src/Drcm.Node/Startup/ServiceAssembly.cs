@@ -119,7 +119,7 @@ internal sealed class ServiceAssembly
         words.AddAlerts(Alerts);
         words.AddDirectories(_node.Resources.Replicator);
         SetAsideAssembly.AddRemoval(words, SetAside);
-        PostgresAssembly.Assemble(words, databases, ring, loggers.CreateLogger<LocalReplicas>(), safety);
+        PostgresAssembly.Assemble(words, databases, _node.Peers, loggers.CreateLogger<LocalReplicas>(), safety);
         var steps = new NodeJobSteps(identity.Id, log.Requests, databases, log, _loop);
         var jobs = new JobParts(_loop, _view, _commands, _forecasts, steps, identity.ConfigFile);
         new JobHandler(identity.Id, jobs, loggers.CreateLogger<JobHandler>()).AddTo(words.Routes);

@@ -13,6 +13,9 @@ internal sealed class PathMonitor
     /// replays.</summary>
     private const int RememberedMax = 32;
 
+    /// <summary>Several keep-alives, and well below the 7 s after which commits stop waiting for a replica.</summary>
+    private static readonly TimeSpan FailedAfter = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<NodeId, Recent> _recent = new();
     private readonly ConcurrentDictionary<NetworkPath, long> _heardAt = new();
     private readonly ConcurrentDictionary<IPAddress, TimeSpan> _expectedAt = new();
@@ -35,6 +38,15 @@ internal sealed class PathMonitor
     /// <summary>Like <see cref="HeardAgo"/>, but a path that never worked counts from <see cref="Expect"/>.</summary>
     public TimeSpan SilenceOf(NetworkPath path) =>
         HeardAgo(path) ?? MonotonicClock.Now - _expectedAt.GetValueOrDefault(path.Other, MonotonicClock.Now);
+
+    /// <summary>The first of the paths to one node that works: it has not missed the messages of the last
+    /// <see cref="FailedAfter"/>. So the choice stays as it is while the whole node is silent.</summary>
+    /// <returns>The other node's address; null: there is no path.</returns>
+    public IPAddress? FirstWorking(IEnumerable<NetworkPath> paths)
+    {
+        var all = paths.Select(path => (path.Other, Silence: SilenceOf(path))).ToArray();
+        return all.FirstOrDefault(path => path.Silence <= all.Min(other => other.Silence) + FailedAfter).Other;
+    }
 
     /// <summary>Messages should come from this address from now on.</summary>
     public void Expect(IPAddress other) => _expectedAt.TryAdd(other, MonotonicClock.Now);

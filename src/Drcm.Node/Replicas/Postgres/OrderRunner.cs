@@ -25,6 +25,7 @@ internal sealed class OrderRunner
     private readonly StalledReplay _stalledReplay;
     private readonly LostFiles _lostFiles;
     private bool _delaysCheck;
+    private volatile Step? _step;
 
     public OrderRunner(
         ReplicaContext context,
@@ -45,6 +46,9 @@ internal sealed class OrderRunner
 
     /// <summary>Why a replica replays nothing, as a clause; null: it does.</summary>
     public string? ReplayProblem => _postgres.ReplayHolds.LeftForMaintenance ?? _stalledReplay.Problem;
+
+    /// <summary>Whether a base backup or a rewind runs, whose work an interruption would waste.</summary>
+    public bool IsTransferring => _step is Step.Copy or Step.Rewind;
 
     /// <inheritdoc cref="PrimarySteps.SwitchoverStop"/>
     public Task SwitchoverStop => _engine.SwitchoverStop;
@@ -127,10 +131,12 @@ internal sealed class OrderRunner
             {
                 try
                 {
+                    _step = step;
                     await _engine.DoAsync(step, _agent.MayBeInterrupted ? cancellationToken : CancellationToken.None);
                 }
                 finally
                 {
+                    _step = null;
                     facts = _engine.Observe();
                 }
             }

@@ -1,4 +1,3 @@
-using Drcm.Node.Host.Clock;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres.Access;
@@ -28,10 +27,6 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>The pause after a failure of long work, such as a base backup, doubles up to this.</summary>
     private static readonly TimeSpan RetryIntervalMax = TimeSpan.FromMinutes(2);
 
-    /// <summary>Resolution of the reported replication lag. A finer one would only make each report differ from the
-    /// last.</summary>
-    private const long LagStepMs = 100;
-
     /// <summary>Interval of the periodic check, which notices changes by somebody else.</summary>
     private static readonly TimeSpan UpkeepInterval = TimeSpan.FromSeconds(2);
 
@@ -46,6 +41,7 @@ internal sealed class PostgresDriver : IReplicaDriver
     private readonly TablespaceWatch _tablespaceWatch;
     private readonly ReplicaCrashes _crashes;
     private readonly LostPrimary _lostPrimary;
+    private readonly ReplicationLag _lag;
     private readonly LastWords _lastWords;
     private readonly MaintenanceHold _maintenance = new();
     private readonly DatabaseServer _server;
@@ -57,18 +53,12 @@ internal sealed class PostgresDriver : IReplicaDriver
     private volatile ReplicaOrder? _order;
     private CancellationTokenSource _cancelOrder = new();
     private Task _orderLoop = Task.CompletedTask;
-    private readonly ReplayDelay _replayDelay = new();
     private volatile ReplicaOrder? _completedOrder;
     private volatile bool _hasFirstStartFailed;
     private volatile string? _whyDiskFull;
     private bool _mustRepeatOrder;
-    private TlsRequirement? _tlsOfLastOrder;
+    private PrimaryAddress? _primaryAddress;
     private long? _firstStartFailingSince;
-
-    /// <summary>A replica: the last known report of a primary. It stays while the primary's daemon restarts.</summary>
-    private ReplicaReport? _primaryReport;
-
-    private bool _hasSampledReplica;
 
     public PostgresDriver(ReplicaContext context)
     {
@@ -79,6 +69,7 @@ internal sealed class PostgresDriver : IReplicaDriver
         _tablespaceWatch = new TablespaceWatch(context.Files);
         _crashes = new ReplicaCrashes(context.Time, context.Files.Log);
         (_lostPrimary, _lastWords) = (new LostPrimary(context), new LastWords(context.Files));
+        _lag = new ReplicationLag(context, _lostPrimary);
         _server = new DatabaseServer(context.Files);
         _walEnds = new WalEndWriter(context.StateFile, context.Time);
         _upkeep = new ServerUpkeep(context, _maintenance);
@@ -163,28 +154,25 @@ internal sealed class PostgresDriver : IReplicaDriver
     public double Copied => _orderWork.BackupProgress;
 
     /// <summary>Cancels the work on the previous order, and starts this one. The same order runs again only if its
-    /// result was undone, or for a reinit or a new TLS requirement.</summary>
+    /// result was undone, or for a reinit.</summary>
     public void Take(ReplicaOrder order)
     {
-        // A changed TLS requirement repeats the order. A replica would otherwise keep connecting with the old one.
-        var tls = _context.Tls();
-        var isSameOrder =
-            ReplicaAgent.IsSame(_order, order)
-            && !Interlocked.Exchange(ref _mustRepeatOrder, false)
-            && (tls == _tlsOfLastOrder || order is not Follow);
-        _tlsOfLastOrder = tls;
+        var hasNewAddress = NoteAddress(order);
+        var isSameOrder = ReplicaAgent.IsSame(_order, order) && !Interlocked.Exchange(ref _mustRepeatOrder, false);
         var wasUndone = isSameOrder && ReferenceEquals(_completedOrder, _order) && _runner.IsUndone(order);
         if (isSameOrder && !wasUndone)
+        {
+            // Whatever waits for the primary would wait in vain. A completed order continues with its check.
+            if (hasNewAddress)
+                Run(_order!);
             return;
+        }
         // The same order gets here only if it was undone. A replica that is gone without drcm's doing has crashed.
         if (!isSameOrder)
             _reporter.BeginOrder();
         else if (order is Follow && _maintenance is { IsOn: false, MayStart: false } && Server is null)
             _crashes.Count();
-        _order = order;
-        _cancelOrder.Cancel();
-        _cancelOrder = new CancellationTokenSource();
-        _orderLoop = RunOrderLoopAsync(_orderLoop, order, _cancelOrder.Token);
+        Run(order);
     }
 
     /// <summary>Tells the server to stop. When it has, the next <see cref="Take"/> starts it again.</summary>
@@ -241,7 +229,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             answer = new ServerAnswer(withoutSession, []);
         var facts = answer?.Facts;
         if (facts is { IsPrimary: false })
-            await UpdatePrimaryReportAsync(cancellationToken);
+            await _lag.UpdatePrimaryReportAsync(_upkeep.Primary, cancellationToken);
         var stored = StoreWalEnd(copyName, facts, isAnswer: progress.FinalWalEnd is not null);
         var end = progress.FinalWalEnd ?? ShownWalEnd(facts, stored);
         var poll = new ReplicaPoll(Now, progress, storedBeforePoll, stored, answer, end);
@@ -255,7 +243,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             HasReplacedProgram = server?.HasReplacedProgram() == true,
             ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, facts),
             RecoveryLeft = _serverWatch.RecoveryLeft,
-            DelayMs = facts is { IsPrimary: false } ? ReplicationLagOf(progress, facts) : null,
+            DelayMs = facts is { IsPrimary: false } ? _lag.MillisecondsOf(progress, facts) : null,
         };
         return await _lastWords.AddToAsync(isPrimary ? WithPrimaryFacts(report) : report, _order);
     }
@@ -292,6 +280,30 @@ internal sealed class PostgresDriver : IReplicaDriver
             : null;
 
     private string? WhyTablespaceMissing => _orderWork.Progress.IsRejoining ? null : _tablespaceWatch.Problem;
+
+    private void Run(ReplicaOrder order)
+    {
+        _order = order;
+        _cancelOrder.Cancel();
+        _cancelOrder = new CancellationTokenSource();
+        _orderLoop = RunOrderLoopAsync(_orderLoop, order, _cancelOrder.Token);
+    }
+
+    /// <returns>Whether the primary's address, password or TLS requirement has changed since the last call. A base
+    /// backup or a rewind keeps its connection, unless that may lack the required TLS.</returns>
+    private bool NoteAddress(ReplicaOrder order)
+    {
+        var former = _primaryAddress;
+        try
+        {
+            _primaryAddress = order is Follow follow ? _context.Addresses(follow.Primary) : null;
+        }
+        catch (DatabaseException)
+        {
+            // The order reports that its primary is unknown.
+        }
+        return _runner.IsTransferring ? former?.Tls != _primaryAddress?.Tls : former != _primaryAddress;
+    }
 
     private ReplicaProblem[] DifferencesFromPrimary(bool isFollowing)
     {
@@ -365,35 +377,6 @@ internal sealed class PostgresDriver : IReplicaDriver
             IsArchiveBehind = _upkeep.Archive.IsBehind,
             Backups = _upkeep.Backups.State,
         };
-
-    private long? ReplicationLagOf(OrderProgress progress, ServerFacts replica) =>
-        _replayDelay.At(MonotonicClock.Now, PrimaryEndOf(progress, replica), replica.Replayed) is { } delay
-            ? (long)delay.TotalMilliseconds / LagStepMs * LagStepMs
-            : null;
-
-    /// <summary>The end of the primary's WAL, for the replication lag; null: unknown. The primary's own report counts
-    /// too, because a WAL receiver keeps the last end that it has seen if it hangs, and for a minute if its primary is
-    /// lost.</summary>
-    private long? PrimaryEndOf(OrderProgress progress, ServerFacts replica)
-    {
-        var hasLostStream = progress.FollowedPrimary is not null && !replica.IsStreaming;
-        if (replica.PrimaryEnd is not { } seenByReceiver || hasLostStream || _lostPrimary.IsUnreachable)
-            return null;
-        return _primaryReport?.End is { } reported && reported.Timeline == replica.End.Timeline
-            ? Math.Max(seenByReceiver, reported.Position)
-            : seenByReceiver;
-    }
-
-    /// <summary>Updates the last known report of the primary. The first poll takes that of any primary, because it is
-    /// not known yet which one the replica follows.</summary>
-    private async Task UpdatePrimaryReportAsync(CancellationToken cancellationToken)
-    {
-        var reported = _hasSampledReplica ? [] : await _context.ReplicaReports().WaitAsync(cancellationToken);
-        _primaryReport = _upkeep.Primary
-            ?? reported.FirstOrDefault(report => report.Role == ReplicaRole.Primary)
-            ?? _primaryReport;
-        _hasSampledReplica = true;
-    }
 
     /// <summary>Retries the order until it succeeds, and then runs the periodic check until the next order.</summary>
     private async Task RunOrderLoopAsync(Task previousLoop, ReplicaOrder order, CancellationToken cancellationToken)

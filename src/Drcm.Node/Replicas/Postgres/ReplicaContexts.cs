@@ -51,6 +51,9 @@ internal sealed class ReplicaContexts(
     /// <inheritdoc cref="ReplicaContext.IsDown"/>
     public Func<NodeId, bool> IsDown { get; init; } = _ => false;
 
+    /// <summary>Which of a node's several keep-alive addresses works; null: it is not known.</summary>
+    public Func<NodeId, string?> WorkingAddress { get; init; } = _ => null;
+
     /// <summary>These four are as in <see cref="ReplicaContext"/>, with the nickname of the database first.</summary>
     public Func<string, bool> MayGiveUp { get; init; } = _ => false;
 
@@ -186,14 +189,18 @@ internal sealed class ReplicaContexts(
             _seenNodes[known.Id] = known;
         if (!_seenNodes.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former)
             _seenNodes[node] = former;
-        return _seenNodes.TryGetValue(node, out var host)
-            ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
-            {
-                Tls = TlsRequirement.Of(row, host.Hostname),
-            }
-            : throw new DatabaseException(
+        if (!_seenNodes.TryGetValue(node, out var host))
+        {
+            throw new DatabaseException(
                 $"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary"
             );
+        }
+        // A node that has lost one of two networks stays up. Its primary can move only while its replicas stream.
+        var working = host.KeepAliveAddresses.Length > 1 ? WorkingAddress(node) : null;
+        return new(working ?? host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
+        {
+            Tls = TlsRequirement.Of(row, host.Hostname),
+        };
     }
 
     /// <summary>The nodes that are listed for the database. A node may connect from any of its addresses, depending on

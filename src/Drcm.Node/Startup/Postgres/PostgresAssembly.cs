@@ -3,7 +3,6 @@ using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
 using Drcm.Node.Service.Postgres;
 using Drcm.Node.Spool.Identity;
-using Drcm.Node.Spool.Keys;
 using Drcm.Node.Spool.Safety;
 using Drcm.StateMachine;
 using Drcm.StateMachine.Events.Databases;
@@ -23,13 +22,13 @@ internal static class PostgresAssembly
     public static void Assemble(
         ControlAssembly node,
         LocalReplicas copies,
-        KeyRing keys,
+        PeersAssembly peers,
         ILogger logger,
         DataSafety safety
     )
     {
         var self = node.Identity.Id;
-        var contexts = Contexts(node.Identity, keys, node.Loop, node.Commands, logger, safety);
+        var contexts = Contexts(node.Identity, peers, node.Loop, node.Commands, logger, safety);
         contexts.ConnectSafety();
         AddOtherData(node, copies, contexts);
         copies.Servers[ResourceKind.Postgres] = new PostgresServers(contexts.FindAsync)
@@ -71,7 +70,7 @@ internal static class PostgresAssembly
 
     private static ReplicaContexts Contexts(
         NodeIdentity identity,
-        KeyRing keys,
+        PeersAssembly peers,
         NodeLoop loop,
         CommandForwarder commands,
         ILogger logger,
@@ -80,7 +79,7 @@ internal static class PostgresAssembly
         new(
             identity.Id,
             identity.Local.SpoolDir,
-            keys,
+            peers.Keys,
             () => loop.State.Definition ?? identity.Definition,
             text => logger.LogWarning("{Text}", text)
         )
@@ -97,6 +96,8 @@ internal static class PostgresAssembly
                     || (database.MayBeWithdrawn && database.Last.Node == identity.Id)
                 ),
             IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
+            WorkingAddress = node =>
+                peers.Udp.Paths.FirstWorking(peers.Udp.PathsTo(node).Select(p => p.Path))?.ToString(),
             ReplicaReports = name => ReplicaReportsAsync(loop, name),
             Deleted = (name, folder) =>
                 Tell(commands, identity.Id, new PostgresDeletedRequest(name, identity.Id.Value, folder)),

@@ -67,6 +67,21 @@ public sealed partial class PostgresStories
         await shop.NoRowIsLostAsync();
     }
 
+    /// <summary>The node stays up, so its primary has to move by a switchover, over the second network.</summary>
+    [Fact]
+    public async Task Primary_LosesTheFirstOfTwoNetworks_MovesAndBecomesAReplica()
+    {
+        await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, hasTwoNetworks: true);
+        await shop.BeginAsync();
+        await shop.UntilRowAsync();
+
+        await shop[1].Host.UnplugAsync(TestContext.Current.CancellationToken);
+
+        await shop.UntilRowAsync(notBy: shop[1]);
+        Assert.NotSame(shop[1], await shop.UntilWholeAsync());
+        await shop.NoRowIsLostAsync();
+    }
+
     [GeneratedRegex(@"drcm_database_\w+", RegexOptions.None, matchTimeoutMilliseconds: 30_000)]
     private static partial Regex DatabaseMetric();
 }

@@ -56,22 +56,25 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
     /// <param name="cluster">For the row of the database.</param>
     /// <param name="disks">Shell text that each host runs before it has a database.</param>
+    /// <param name="hasTwoNetworks">Each node also has a keep-alive address outside the clients' network.</param>
     public static async Task<ShopCluster> StartAsync(
         ClusterTiming timing,
         string options = "sync=available",
         string site = "",
         string? program = null,
         string cluster = Data,
-        string disks = ""
+        string disks = "",
+        bool hasTwoNetworks = false
     )
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
         var hosts = await ClusterOfHosts.StartAsync(
             timing,
-            Configuration(timing, options, cluster),
+            Configuration(timing, options, cluster, hasTwoNetworks),
             _ => { },
             Test,
+            isPair: hasTwoNetworks,
             site: $"{disks}\n{CopiedDatabase.Site}\n{Tools}\n{site}",
             program: _ => program ?? TestPrograms.Daemon
         );
@@ -87,7 +90,12 @@ internal sealed class ShopCluster : IAsyncDisposable
     }
 
     /// <param name="options">Null: the file has no database.</param>
-    public static string Configuration(ClusterTiming timing, string? options, string cluster = Data) =>
+    public static string Configuration(
+        ClusterTiming timing,
+        string? options,
+        string cluster = Data,
+        bool hasTwoNetworks = false
+    ) =>
         options is null
             ? $"[CM_SERVER]\nhttp_port = 0\n{timing.Lines}\n{Nodes("", "")}"
             : $"""
@@ -102,7 +110,7 @@ internal sealed class ShopCluster : IAsyncDisposable
                 shop, postgres:shop, ip:shop
                 [CM_OPTIONS]
                 postgres:shop, {options}
-                {Nodes("node_groups = shop", "node_backup_groups = node1:shop")}
+                {Nodes("node_groups = shop", "node_backup_groups = node1:shop", hasTwoNetworks)}
                 """;
 
     /// <summary>Runs shell text as root, which has to succeed.</summary>
@@ -210,12 +218,13 @@ internal sealed class ShopCluster : IAsyncDisposable
         await Hosts.DisposeAsync();
     }
 
-    private static string Nodes(string home, string backup) =>
+    private static string Nodes(string home, string backup, bool hasTwoNetworks = false) =>
         string.Concat(
             Enumerable
                 .Range(1, ClusterConfiguration.Nodes)
                 .Select(n =>
-                    $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n"
+                    $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}"
+                    + (hasTwoNetworks ? $", {TestNetwork.KeepAliveAddress(n)}\n" : "\n")
                     + $"{(n == 1 ? home : backup)}\n"
                 )
         );

@@ -16,6 +16,10 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
 
     private const int ConnectSeconds = 5;
 
+    /// <summary>Interval of TCP keep-alives. Linux gives up after nine, so a connection that only waits for data ends
+    /// after 100 s without its peer, instead of after two hours.</summary>
+    private const int KeepAliveSeconds = 10;
+
     /// <summary>Null: PostgreSQL's programs use TLS if the server offers it, and drcm's sessions do not.</summary>
     public TlsRequirement? Tls { get; init; }
 
@@ -44,7 +48,7 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
     /// see.</summary>
     public string PublicInfo(string name) =>
         $"host={Quote(ShownHost)} port={Port} user={Quote(User)} application_name={Quote(name)} "
-        + $"connect_timeout={ConnectSeconds}"
+        + $"connect_timeout={ConnectSeconds} keepalives_idle={KeepAliveSeconds} keepalives_interval={KeepAliveSeconds}"
         // libpq would prefer Kerberos to TLS.
         + (Tls is null ? "" : $" hostaddr={Quote(Host)} sslmode={Tls.Word} gssencmode=disable")
         + (Tls is { Verifies: true } ? $" sslrootcert={Quote(Tls.Authorities)}" : "");
@@ -57,7 +61,11 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
             Username = User,
             Password = Password.Length > 0 ? Password : null,
             Timeout = ConnectSeconds,
+            TcpKeepAlive = !IsSocket,
+            TcpKeepAliveTime = IsSocket ? 0 : KeepAliveSeconds,
         };
+
+    private bool IsSocket => Path.IsPathRooted(Host);
 
     private static string Quote(string value) =>
         $"'{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal)}'";

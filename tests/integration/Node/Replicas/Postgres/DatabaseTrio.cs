@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Drcm.Node.Replicas.Databases;
 using Drcm.Node.Replicas.Postgres;
+using Drcm.Node.Replicas.Postgres.Access;
 using Drcm.Node.Replicas.Postgres.Data;
 using Drcm.Node.Replicas.Postgres.Settings;
 using Drcm.StateMachine;
@@ -31,6 +32,9 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
     /// <summary>Time after which a server counts as hung, and a replica as stalled.</summary>
     public TimeSpan HungAfter { get; set; } = TimeSpan.MaxValue;
+
+    /// <summary>Changes the addresses that the nodes get for each other.</summary>
+    public Func<PrimaryAddress, PrimaryAddress> Misleads { get; set; } = address => address;
 
     public TestNode this[NodeId name] => _nodes[name];
 
@@ -206,7 +210,7 @@ internal sealed class DatabaseTrio : IAsyncDisposable
                     "shop",
                     database.Files,
                     StateFile,
-                    n => trio[n].Database.Address,
+                    n => trio.Misleads(trio[n].Database.Address),
                     TimeSpan.FromSeconds(3),
                     TestContext.Current.SendDiagnosticMessage
                 )

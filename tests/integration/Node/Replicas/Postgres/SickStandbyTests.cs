@@ -23,6 +23,23 @@ public sealed class SickStandbyTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    /// <summary>As when the key is rotated, or a network fails, while the replica cannot connect.</summary>
+    [Fact]
+    public async Task Follow_AddressChangesWhileNothingArrives_ConnectsToTheNewOne()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var replica = DatabaseTrio.Names[1];
+        trio.Misleads = address => address with { User = "nobody" };
+        await trio.UntilAsync(replica, _ => trio[replica].Problem.Contains("nobody", StringComparison.Ordinal));
+
+        trio.Misleads = address => address;
+
+        Assert.Equal(
+            ReplicaRole.Standby,
+            (await trio.UntilAsync(replica, r => r.Receipt == StreamState.Streaming)).Role
+        );
+    }
+
     [Fact]
     public async Task Takeover_ReplayHangs_IsNamedBeforeAndAnswersAfterARestart()
     {
