@@ -139,18 +139,18 @@ internal static class AcceptedLoss
         var (name, last) = (database.FullName, database.Last);
         if (WhyStillServing(database, view) is { } serving)
             return serving;
-        var hasOtherData =
+        var lacksData =
             view.WithoutCopy.Contains(last.Node)
-            || view.Copies.Any(c => c.Node == last.Node && (c.Report.Copy != last.Copy || c.IsSetBack));
-        if (!database.IsInDoubt && view.Up.Contains(last.Node) && !hasOtherData)
+            || view.Copies.Any(c =>
+                c.Node == last.Node && (c.Report.Copy != last.Copy || c.IsSetBack || c.Report.FailsToStart)
+            );
+        if (!database.IsInDoubt && view.Up.Contains(last.Node) && !lacksData)
             return $"{last.Node} is up, and has every acknowledged row of {name}: nothing has to be lost";
-        // A node that is up with other data acknowledges nothing.
+        // A node that is up with other data, or without a server, acknowledges nothing.
         if (!heardBy.IsEmpty && !view.Up.Contains(last.Node))
             return $"{last.Node} is reachable from {Words.List(heardBy)}, and may still acknowledge rows of {name}: "
                 + "switch it off first";
-        return
-            !DatabaseDecider.RisksSplitBrain(database, view)
-            && Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp))
+        return !DatabaseDecider.RisksSplitBrain(database, view) && view.HasAllCommits(database)
             ? $"the nodes that are up have every acknowledged row of {name}: nothing has to be lost"
             : null;
     }
@@ -163,6 +163,7 @@ internal static class AcceptedLoss
             (_, null) => "has not reported its copy yet",
             (_, { Copied: not null } or { End.Timeline: 0 }) => "has no complete copy",
             (_, { IsHung: true }) => "does not answer",
+            (_, { FailsToStart: true }) => "cannot start its server",
             (_, { IsUnable: true } report) => report.Inability,
             _ => null,
         };

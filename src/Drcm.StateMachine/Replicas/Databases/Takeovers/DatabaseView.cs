@@ -104,6 +104,11 @@ public sealed record DatabaseView
 
     public bool IsUp(ReportedReplica replica) => Up.Contains(replica.Node);
 
+    /// <summary>Whether a takeover can end without an operator: the nodes that are up have every acknowledged commit.
+    /// A server that fails to start does not count, because its data may be damaged for good.</summary>
+    public bool HasAllCommits(DatabaseState database) =>
+        Succession.CoversAllCommits(database, Copies.Where(c => IsUp(c) && !c.Report.FailsToStart));
+
     /// <summary>Whether the replica may be synchronous: its node is up, and neither parting nor remote.</summary>
     public bool MayBeSynchronous(ReportedReplica replica) =>
         IsUp(replica) && !Parting.Contains(replica.Node) && !Remote.Contains(replica.Node);

@@ -14,7 +14,7 @@ internal static class WhyNoPrimary
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
         var (why, lastPrimary) = (Of(database, view), database.Last.Node);
-        return why is null || listed.Contains(lastPrimary) || UpNodesHaveAllCommits(database, view)
+        return why is null || listed.Contains(lastPrimary) || view.HasAllCommits(database)
             ? why
             : $"cm.cfg no longer lists {lastPrimary} for {database.FullName}, "
                 + $"so list it again or use drcm config rollback; {why}";
@@ -44,7 +44,7 @@ internal static class WhyNoPrimary
                 ? $"{name} has no primary and is in maintenance: {why}"
                 : $"{unmanaged}; when the maintenance ends, drcm stops that server, and you may have to choose a copy";
         }
-        if (database.IsJustRestored && !UpNodesHaveAllCommits(database, view))
+        if (database.IsJustRestored && !view.HasAllCommits(database))
         {
             // An upgrade of PostgreSQL is recorded like a restore, but empties Restores.
             return database.Restores.IsEmpty
@@ -53,7 +53,7 @@ internal static class WhyNoPrimary
                 : $"{name} waits for the restored data on {lastPrimary}; if that node is lost, run "
                     + $"{database.Id.Kind.Command("restore")} on another one";
         }
-        if (!UpNodesHaveAllCommits(database, view))
+        if (!view.HasAllCommits(database))
         {
             if (AcceptedLoss.WhyStillServing(database, view) is { } serving)
                 return serving;
@@ -68,7 +68,7 @@ internal static class WhyNoPrimary
             }
         }
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : RestoreAdvice(database, view);
-        if (database.IsInDoubt && !UpNodesHaveAllCommits(database, view))
+        if (database.IsInDoubt && !view.HasAllCommits(database))
         {
             if (view.Up.Count > 1 && view.Up.All(node => view.Of(node) is not null))
             {
@@ -80,7 +80,7 @@ internal static class WhyNoPrimary
         }
         if (DatabaseDecider.RisksSplitBrain(database, view))
             return $"{name} waits for {lastPrimary}, which may have continued alone with newer rows: {why}{remedy}";
-        if (UpNodesHaveAllCommits(database, view))
+        if (view.HasAllCommits(database))
         {
             if (!view.Copies.Any(c => ChoosePrimary.IsCandidate(database, view, c)))
                 return $"{name} has no node that can be its primary at present: {why}";
@@ -89,14 +89,17 @@ internal static class WhyNoPrimary
             var lacking = view.Of(unable) is { LacksTablespace: true } ? "a tablespace" : "room on the disk";
             return $"{name} waits for {lacking} of {unable}, which has the newest rows";
         }
+        if (Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
+        {
+            NodeId[] failing = [.. view.Copies.Where(c => view.IsUp(c) && c.Report.FailsToStart).Select(c => c.Node)];
+            return $"{name} waits for {Words.List(failing)}, where {database.Server} fails to start, and which may "
+                + $"have the newest rows{AcceptedLoss.Remedy(database, view, "that copy")}";
+        }
         return database.Successors.IsNobody
             ? $"{name} waits for {lastPrimary}, which alone has the newest rows: {why}{remedy}"
             : $"{name} waits for {lastPrimary}, or for more of {string.Join(", ", database.Successors.Members)}: "
                 + $"only together they have every acknowledged row; {why}{remedy}";
     }
-
-    private static bool UpNodesHaveAllCommits(DatabaseState database, DatabaseView view) =>
-        Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp));
 
     private static string ExplainLostWal(DatabaseState database, DatabaseView view, string finding)
     {
