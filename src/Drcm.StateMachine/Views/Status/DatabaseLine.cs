@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Drcm.StateMachine.Events;
 using Drcm.StateMachine.Events.Databases;
 using Drcm.StateMachine.Replicas.Databases.Takeovers;
 using Drcm.StateMachine.State;
@@ -108,11 +109,25 @@ public sealed record DatabaseLine(
             WhyCommitsWait = seen.WhyCommitsWait,
             Doubts = [.. DatabaseDoubts.Of(seen, state)],
             IsListTooShort = seen.IsListTooShort,
-            WhyHeld = view.IsMaintained ? Maintenance.Why(state, seen.Slot) : null,
+            WhyHeld = view.IsMaintained ? Maintenance.Why(state, seen.Slot) : WhyAllHeld(seen, state),
             LastFailover = FailoverLine.Of(database),
             MovesTo = database?.Move?.Node.Value,
             RemoteDelayMs = view.Remote.IsEmpty ? null : (long)row.RemoteDelay.TotalMilliseconds,
         };
+    }
+
+    /// <summary>Why no replica that could be promoted would get the database's clients; null: one would.</summary>
+    private static string? WhyAllHeld(DatabaseOutlook seen, ClusterState state)
+    {
+        string?[] reasons =
+        [
+            .. seen.FailoverCandidates.Select(node =>
+                state.Nodes[node].Standby != StandbyKind.None ? $"{node} stands by"
+                : Maintenance.Covers(state, node) ? $"{node} is in maintenance"
+                : null
+            ),
+        ];
+        return reasons is [] || reasons.Contains(null) ? null : string.Join(", ", reasons);
     }
 }
 
