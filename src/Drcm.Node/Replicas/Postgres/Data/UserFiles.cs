@@ -114,14 +114,20 @@ internal sealed class UserFiles(DatabaseFiles files)
             false
         );
 
-    /// <summary>Makes the administrator's files writable. <c>pg_rewind</c> overwrites what the primary has too, and
-    /// fails at a key with the mode 0400. Only for entries that are saved.</summary>
+    /// <summary>Makes the administrator's files writable, and removes their links. <c>pg_rewind</c> overwrites what the
+    /// primary has too. It fails at a key with the mode 0400, and at a link, which the primary shows as a file. Only
+    /// for entries that are saved.</summary>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public void MakeWritable() =>
+    public void MakeReplaceable() =>
         files.Owner.Do(() =>
         {
-            foreach (var entry in All.SelectMany(Within).Where(e => e.LinkTarget is null && IsOwners(e)))
-                entry.UnixFileMode |= UnixFileMode.UserWrite;
+            foreach (var entry in All.SelectMany(Within).Where(IsOwners).ToArray())
+            {
+                if (entry.LinkTarget is null)
+                    entry.UnixFileMode |= UnixFileMode.UserWrite;
+                else
+                    File.Delete(entry.FullName);
+            }
         });
 
     public static long BytesOf(FileSystemInfo entry) =>

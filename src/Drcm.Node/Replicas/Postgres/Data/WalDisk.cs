@@ -22,9 +22,12 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 
     /// <summary>The path for a new folder on the WAL disk: beside <see cref="Place"/>, or inside it if it is a mount
     /// point.</summary>
-    /// <exception cref="DatabaseException">The link leads to a folder of somebody else.</exception>
-    public string Beside(string ending) =>
-        !IsOwned ? throw new DatabaseException($"{Files.Wal} is a link, and {RootWork.NotOwned(Place, Files.Owner)}")
+    /// <exception cref="DatabaseException">The disk is not mounted, or the link leads to a folder of somebody
+    /// else.</exception>
+    public string Beside(string ending, string table = Tablespace.MountsAtBoot) =>
+        Tablespace.UnmountedAbove(Place, table) is { } point
+            ? throw new DatabaseException($"{Files.Wal} leads to {point} of {table}, which is not mounted; mount it")
+        : !IsOwned ? throw new DatabaseException($"{Files.Wal} is a link, and {RootWork.NotOwned(Place, Files.Owner)}")
         : IsMountPoint ? Path.Combine(Place, $"pg_wal.{ending}")
         : $"{OwnEnding().Replace(Place, "")}.{ending}";
 

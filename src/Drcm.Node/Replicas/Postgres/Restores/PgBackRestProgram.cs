@@ -94,19 +94,7 @@ internal sealed class PgBackRestProgram(DatabaseFiles files, PgBackRestCommand c
 
     /// <summary>Kills what still restores into this folder. pgBackRest outlives a daemon that was killed, and would
     /// overwrite the next restore, with its target.</summary>
-    public static void KillOrphans(string folder)
-    {
-        foreach (var process in ProcessStat.All())
-        {
-            var words = BestEffort.Read(() => File.ReadAllText($"/proc/{process.Id}/cmdline"), "").Split('\0');
-            // In a container, the same path is another folder.
-            if (
-                words.Contains(Into(folder))
-                && FileFacts.Of($"/proc/{process.Id}/root{folder}")?.IsSameAs(FileFacts.Of(folder)) == true
-            )
-                _ = Posix.Kill(process.Id, Posix.SigKill);
-        }
-    }
+    public static void KillOrphans(string folder) => Orphans.Kill(Into(folder), folder);
 
     private static string Into(string folder) => $"--pg1-path={folder}";
 

@@ -114,6 +114,7 @@ internal sealed class FollowSteps(
     /// because it needs their disk space.</summary>
     public async Task CopyAsync(NodeId primary, CancellationToken cancellationToken)
     {
+        PgRewind.KillOrphans(Files);
         await removal.Ended.WaitAsync(cancellationToken);
         _copied = await _backup.CopyAsync(context.Addresses(primary), work.RecordBackupProgress, cancellationToken);
     }

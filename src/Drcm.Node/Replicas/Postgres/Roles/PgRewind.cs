@@ -84,8 +84,8 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
             _settings.Restore();
             throw new DatabaseException($"{left} cannot be saved before a rewind");
         }
-        new UserFiles(files).MakeWritable();
-        string[] words = ["-D", files.Data, "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
+        new UserFiles(files).MakeReplaceable();
+        string[] words = [Into(files), "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
         _ = await new DatabasePrograms(files).RunAsync(
             "pg_rewind",
             words,
@@ -98,6 +98,12 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
             throw new DatabaseException("pg_rewind sees no difference to the primary");
         _settings.Restore();
     }
+
+    /// <summary>Kills a rewind that has outlived its daemon. It opens each file by its path, and so would write into
+    /// the base backup that replaces these data.</summary>
+    public static void KillOrphans(DatabaseFiles files) => Orphans.Kill(Into(files), files.Data);
+
+    private static string Into(DatabaseFiles files) => $"--target-pgdata={files.Data}";
 
     /// <summary>Why a rewind would delete files beside a tablespace; null: it would not. The location of a tablespace
     /// may have other files, such as those of another major version.</summary>

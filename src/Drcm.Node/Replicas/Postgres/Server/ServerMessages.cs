@@ -19,8 +19,10 @@ internal static partial class ServerMessages
         // Settings that contradict each other are named before the log is open.
         if (last < 0)
             return Array.FindLast(lines, l => l.StartsWith(Program, StringComparison.Ordinal))?[Program.Length..];
+        // The details of later messages may quote statements and commands.
+        var own = lines[(last + 1)..].TakeWhile(l => l.StartsWith('\t') || Detail().IsMatch(l) || Hint().IsMatch(l));
         Regex[] words = [Fatal(), Detail(), Hint()];
-        return string.Join("; ", words.Select(word => After(word, lines[last..])).OfType<string>());
+        return string.Join("; ", words.Select(word => After(word, [lines[last], .. own])).OfType<string>());
     }
 
     /// <summary>Why a reload has not applied the TLS settings; null: no such message. Only English is recognized. In

@@ -233,7 +233,10 @@ internal sealed class FollowOrders(Attempt attempt, Follow order)
         await attempt.DoAsync(new Step.Copy(order.Primary));
         attempt.Maintenance.ThrowIfOn();
         await attempt.DoAsync(new Step.StopAtOnce());
-        await attempt.RenameAsync((blank, memory) => blank with { Loss = memory.Loss });
+        // If the exchange fails, the next attempt has to know why the former data must be kept.
+        await attempt.RenameAsync(
+            (blank, memory) => blank with { Loss = memory.Loss, HasRunByHand = memory.HasRunByHand }
+        );
         await attempt.DoAsync(new Step.Exchange(former));
     }
 

@@ -96,6 +96,27 @@ public sealed class RewoundCopyTests
         Assert.NotEqual(name, (await trio.UntilAsync(Former, r => r.Receipt == StreamState.Streaming)).Copy);
     }
 
+    /// <summary>The primary shows a link as a file, and pg_rewind refuses entries of different types.</summary>
+    [Fact]
+    public async Task Rewind_BothNodesHaveALinkToAFile_KeepsTheCopyAndTheLink()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var (name, own) = (trio[Former].StateFile.Stored.Name, trio[Former].Database);
+        foreach (var database in (TestDatabase[])[own, trio[Primary].Database])
+        {
+            await File.WriteAllTextAsync(database.Beside("site.crt"), "mine", TestContext.Current.CancellationToken);
+            database.Files.Owner.Do(() =>
+                File.CreateSymbolicLink($"{database.Files.Data}/server.crt", database.Beside("site.crt"))
+            );
+        }
+        await DivergeAsync(trio, hasSlots: false);
+
+        trio.Boot(Former);
+
+        Assert.Equal(name, (await WriteUntilAsync(trio, r => r.Receipt == StreamState.Streaming)).Copy);
+        Assert.Equal(own.Beside("site.crt"), new FileInfo($"{own.Files.Data}/server.crt").LinkTarget);
+    }
+
     /// <summary>The first node is off, and has WAL that the new primary lacks.</summary>
     private static async Task DivergeAsync(DatabaseTrio trio, bool hasSlots = true)
     {

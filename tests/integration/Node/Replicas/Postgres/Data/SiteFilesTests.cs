@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Drcm.Node.Host.Files;
 using Drcm.Node.Host.Native;
 using Drcm.Node.Replicas.Postgres;
@@ -74,6 +75,40 @@ public sealed class SiteFilesTests
 
         Assert.True(File.Exists($"{Assert.Single(own.Siblings(KeptData.Replaced))}/of-root/dumps/monday"));
         Assert.Contains("they contain of-root", Assert.Single(own.Kept()).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Follow_RewindHasOutlivedItsDaemon_IsKilledBeforeTheNewCopy()
+    {
+        await using var primary = await TestDatabase.MakePrimaryAsync();
+        await using var own = await TestDatabase.MakeAsync();
+        string[] words = ["-c", "read line", "pg_rewind", $"--target-pgdata={own.Files.Data}"];
+        using var orphan = Process.Start(new ProcessStartInfo("sh", words) { RedirectStandardInput = true })!;
+
+        _ = await FollowAsync(own, primary);
+
+        orphan.StandardInput.Close();
+        await orphan.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(128 + Posix.SigKill, orphan.ExitCode);
+    }
+
+    /// <summary>The next boot would cover the new WAL with the old one.</summary>
+    [Fact]
+    public async Task Beside_WalDiskIsNotMountedOverItsFolder_RefusesANewCopy()
+    {
+        await using var own = await TestDatabase.MakeAsync();
+        var (wal, table) = (own.Beside("wal"), own.Beside("fstab"));
+        Directory.Move(own.Files.Wal, wal);
+        Directory.CreateSymbolicLink(own.Files.Wal, wal);
+        await File.WriteAllTextAsync(
+            table,
+            $"/dev/sdb1 {wal} ext4 nofail 0 2\n",
+            TestContext.Current.CancellationToken
+        );
+
+        var refusal = Assert.Throws<DatabaseException>(() => WalDisk.Of(own.Files)!.Beside("copy", table));
+
+        Assert.EndsWith("is not mounted; mount it", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,6 +45,17 @@ public sealed class ServerMessagesTests
             ])
         );
 
+    [Fact]
+    public void Reason_LaterMessageQuotesAStatement_LeavesItOut() =>
+        Assert.Equal(
+            "a",
+            ServerMessages.Reason([
+                "[8] FATAL:  a",
+                "[7] LOG:  server process (PID 9) was terminated by signal 9: Killed",
+                "[7] DETAIL:  Failed process was running: alter role app password 'hush'",
+            ])
+        );
+
     [Theory]
     [InlineData("LOG:  parameter \"app.jwt\" changed to \"a b\"", "LOG:  parameter \"app.jwt\" ***")]
     [InlineData(
