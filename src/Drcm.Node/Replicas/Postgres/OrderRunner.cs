@@ -90,6 +90,8 @@ internal sealed class OrderRunner
             return;
         var whatIsMissing = await _lostFiles.FindAsync(_postgres.RunningOrThrow, cancellationToken);
         var session = await _localSession.GetAsync(cancellationToken);
+        if (order is Follow && await _lostFiles.StopReplicaWithoutWalAsync(session, cancellationToken))
+            return;
         // The replay pauses if a limit such as max_connections is below the primary's. The next start raises it.
         if (isReplica && await _postgres.Limits.IsReplayPausedAsync(session, cancellationToken))
         {

@@ -5,11 +5,21 @@ using Drcm.StateMachine.Replicas.Databases.Agent;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the
-/// socket, or the shared memory (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm. So PostgreSQL
-/// would look healthy while it refuses clients. In maintenance, the server is not stopped.</summary>
+/// <summary>Notices that somebody has removed a file which only a start makes again: the socket, the shared memory
+/// (<c>RemoveIPC</c> of systemd), or a replica's newest WAL. Open sessions and files go on. So PostgreSQL would look
+/// healthy while it refuses clients, or would fail at its promotion. In maintenance, the server is not
+/// stopped.</summary>
 internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold maintenance, OwnServer postgres)
 {
+    /// <summary>Has a row if the replica streams, and no file has the last byte that it has replayed.</summary>
+    private const string LostWalQuery = """
+        select 1 from pg_stat_wal_receiver, pg_size_bytes(current_setting('wal_segment_size')) size,
+          cast(pg_last_wal_replay_lsn() - '0/0' - 1 as bigint) replayed
+        where status = 'streaming' and not exists (select from pg_ls_dir('pg_wal', true, false) name
+          where lower(right(name, 16))
+            = lpad(to_hex(replayed >> 32), 8, '0') || lpad(to_hex((replayed & 4294967295) / size), 8, '0'))
+        """;
+
     /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop
     /// of a primary.</summary>
     /// <param name="mayLackSocket">Tolerate a missing socket, because the clients of a primary still connect by
@@ -21,16 +31,27 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
             return false;
         var lostSocket = mayLackSocket ? null : FindLostSocket(server);
         var loss = lostSocket ?? await FindLostMemoryAsync(server, cancellationToken);
-        if (loss is null)
-            return false;
-        context.Notice($"{context.Database}: PostgreSQL restarts, because {loss}");
-        await postgres.StopAtOnceAsync();
-        return true;
+        return loss is not null && await StopAsync(loss);
     }
+
+    /// <summary>Stops a replica whose WAL was removed, or covered by a mount. Only while it streams: otherwise its
+    /// memory may have the last copy of some commits.</summary>
+    /// <returns>Whether the server was stopped.</returns>
+    public async Task<bool> StopReplicaWithoutWalAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+        !maintenance.IsOn
+        && await session.OneAsync(LostWalQuery, cancellationToken) is not null
+        && await StopAsync($"its newest WAL is gone from {context.Files.Wal}");
 
     /// <returns>What is missing, as a clause for the status; null: nothing.</returns>
     public async Task<string?> FindAsync(Postmaster server, CancellationToken cancellationToken) =>
         FindLostSocket(server) ?? await FindLostMemoryAsync(server, cancellationToken);
+
+    private async Task<bool> StopAsync(string why)
+    {
+        context.Notice($"{context.Database}: PostgreSQL restarts, because {why}");
+        await postgres.StopAtOnceAsync();
+        return true;
+    }
 
     private string? FindLostSocket(Postmaster server) =>
         server.LacksSocket(context.Files) ? $"{server.SocketFile} is gone" : null;

@@ -124,8 +124,9 @@ internal static class AcceptedLoss
     /// replica receives WAL from it.</summary>
     public static string? WhyStillServing(DatabaseState database, DatabaseView view) =>
         view.StillStreaming(database) is [_, ..] receivers && database.Last.Node is var last
-            ? $"{database.Server} still runs on {last} without drcm, sends WAL to {Words.List(receivers)}, and may "
-                + $"acknowledge rows of {database.FullName}: start drcm on {last}, or switch that host off"
+            ? $"{database.Server} still runs on {last}, which counts as down. It sends WAL to {Words.List(receivers)}, "
+                + $"and may acknowledge rows of {database.FullName}: start drcm on {last}, repair its network, or "
+                + "switch that host off"
             : null;
 
     /// <summary>The replica that loses the fewest commits; null: none can continue.</summary>

@@ -23,6 +23,21 @@ public sealed class SickStandbyTests
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
+    /// <summary>It would go on writing into its open file, and fail when it is promoted.</summary>
+    [Fact]
+    public async Task Follow_SomebodyRemovesTheWal_TheReplicaNoLongerCounts()
+    {
+        await using var trio = await DatabaseTrio.StartAsync();
+        var (sick, well) = (DatabaseTrio.Names[1], DatabaseTrio.Names[2]);
+        var running = trio[well].Database.Server.Running!.Id;
+
+        foreach (var file in Directory.GetFiles(trio[sick].Database.Files.Wal))
+            File.Delete(file);
+
+        await trio.UntilAsync(sick, r => r is { Role: ReplicaRole.Down, Receipt: StreamState.Lost });
+        Assert.Equal(running, trio[well].Database.Server.Running?.Id);
+    }
+
     /// <summary>As when the key is rotated, or a network fails, while the replica cannot connect.</summary>
     [Fact]
     public async Task Follow_AddressChangesWhileNothingArrives_ConnectsToTheNewOne()
