@@ -33,6 +33,7 @@ public static class DatabaseViews
                 .ThenBy(n => lastSite is not null && sites.Of(n.Id) != lastSite),
         ];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
+        var isMaintained = Maintenance.Covers(state, slot.Id);
         var seen = new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<ReportedReplica>()],
@@ -55,7 +56,8 @@ public static class DatabaseViews
             NeedsOtherSite = row.Sync == SyncMode.Sites,
             Sites = sites,
             HangTimeout = state.Level >= FeatureLevel.Fifth ? row.HangTimeout : default,
-            IsMaintained = Maintenance.Covers(state, slot.Id),
+            IsMaintained = isMaintained,
+            Maintained = [.. all.Where(node => !isMaintained && Maintenance.Covers(state, node))],
             IsAlone = state.Pair is { IsSolo: true },
             HasWatched = view.HasWatched,
             TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),

@@ -295,7 +295,7 @@ public sealed record DisturbanceLine(
 /// <param name="Link">The interface, or several of which one is enough: <c>eth0|eth1</c>.</param>
 /// <param name="Problem">A clause: <c>eth1 of n1 has no carrier</c>.</param>
 /// <param name="Remedy">A clause.</param>
-/// <param name="Slots">Slots that still run there, because no other node has a working link.</param>
+/// <param name="Slots">Slots that still run there, because no other node has taken them over.</param>
 public sealed record LinkLine(
     string Node,
     string Link,

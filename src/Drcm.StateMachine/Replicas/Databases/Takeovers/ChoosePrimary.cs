@@ -83,9 +83,15 @@ internal static class ChoosePrimary
             : null;
     }
 
-    /// <summary>Whether the replica could be promoted now, if it had all commits.</summary>
+    /// <summary>Whether the replica could be promoted now, if it had all commits. A node in maintenance is promoted only
+    /// to hand the database over: somebody may be working on its data, so they must not become the only copy.</summary>
     public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica replica) =>
-        view.IsFitForPrimary(replica) && !view.IsBarredAsRemote(database, replica);
+        view.IsFitForPrimary(replica)
+        && !view.IsBarredAsRemote(database, replica)
+        && (
+            !view.Maintained.Contains(replica.Node)
+            || view.Copies.Any(other => !view.Maintained.Contains(other.Node) && IsCandidate(database, view, other))
+        );
 
     /// <summary>The answers: reports of replicas that have detached for this takeover. After any other report, a
     /// replica may have confirmed more commits (rule 4).</summary>

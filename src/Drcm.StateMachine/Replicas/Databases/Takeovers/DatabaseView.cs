@@ -47,6 +47,9 @@ public sealed record DatabaseView
     /// ordered.</summary>
     public bool IsMaintained { get; init; }
 
+    /// <summary>Nodes that are in maintenance while the database is not.</summary>
+    public ImmutableSortedSet<NodeId> Maintained { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
     /// <summary>In a cluster of two voters, the leader continues without its peer (rules T1 to T6 of
     /// docs/internals/ownership.md).</summary>
     public bool IsAlone { get; init; }

@@ -83,7 +83,10 @@ internal static class WhyNoPrimary
         if (view.HasAllCommits(database))
         {
             if (!view.Copies.Any(c => ChoosePrimary.IsCandidate(database, view, c)))
-                return $"{name} has no node that can be its primary at present: {why}";
+            {
+                return $"{name} has no node that can be its primary at present: {why}"
+                    + string.Concat(view.Maintained.Intersect(view.Up).Select(node => $"; {node} is in maintenance"));
+            }
             if (ChoosePrimary.CandidateWithFullDisk(database, view) is not { } unable)
                 return null;
             var lacking = view.Of(unable) is { LacksTablespace: true } ? "a tablespace" : "room on the disk";

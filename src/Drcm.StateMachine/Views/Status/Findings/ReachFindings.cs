@@ -42,7 +42,7 @@ internal static class ReachFindings
                     Critical,
                     "unreachable",
                     [line.Node, .. line.Slots],
-                    $"{line.Problem}, and no other node has a working link: clients cannot reach {Names(line.Slots)}",
+                    $"{line.Problem}, and no other node has taken over: clients cannot reach {Names(line.Slots)}",
                     line.Remedy
                 )
                 {
