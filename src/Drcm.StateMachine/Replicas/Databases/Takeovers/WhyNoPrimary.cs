@@ -95,8 +95,11 @@ internal static class WhyNoPrimary
         if (Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
         {
             NodeId[] failing = [.. view.Copies.Where(c => view.IsUp(c) && c.Report.FailsToStart).Select(c => c.Node)];
-            return $"{name} waits for {Words.List(failing)}, where {database.Server} fails to start, and which may "
-                + $"have the newest rows{AcceptedLoss.Remedy(database, view, "that copy")}";
+            // Without another copy to continue with, the status names only the failed start.
+            return AcceptedLoss.Remedy(database, view, "that copy") is [_, ..] way
+                ? $"{name} waits for {Words.List(failing)}, where {database.Server} fails to start, and which may "
+                    + $"have the newest rows{way}"
+                : null;
         }
         return database.Successors.IsNobody
             ? $"{name} waits for {lastPrimary}, which alone has the newest rows: {why}{remedy}"
