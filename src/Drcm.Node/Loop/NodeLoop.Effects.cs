@@ -132,6 +132,9 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.History.Add(index, term, batch, events, _core.State);
         MakeUpForMissed(events);
         var isNews = IsCaughtUp(events);
+        // The other node of a pair may have announced this node's addresses while the two were split.
+        if (isNews && events.Any(applied => applied.Event.Event is QuorumConflict or QuorumSoloLeft))
+            _parts.FloatingAddresses.AnnounceAll();
         var now = _parts.Clock.Now;
         _parts.Meter.Applied(now, _core.State, events, isNews, node => _core.HeardAgo(now, node));
         foreach (var applied in events)

@@ -131,6 +131,13 @@ internal sealed class FloatingAddresses : IDisposable
             _ = PeriodicAnnouncements.RunAsync(announceInterval, Leased, _announcer.AnnounceOnce, _ending.Token);
     }
 
+    /// <summary>Announces each address that this node holds under a lease. Does not wait.</summary>
+    public void AnnounceAll()
+    {
+        foreach (var address in Leased())
+            _announcer.AnnounceOnce(address);
+    }
+
     public void LeaseMoved(TimeSpan? leaseEnd, TimeSpan stopBudget)
     {
         _holder.LeaseEnd = leaseEnd;

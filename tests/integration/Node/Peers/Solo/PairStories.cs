@@ -163,6 +163,29 @@ public sealed class PairStories
         Assert.Equal(0, observer.DoubleSamples);
     }
 
+    /// <summary>Both reach the router, so both take all addresses. The winner's own one has never moved, but a
+    /// neighbour may have heard the other node last.</summary>
+    [Fact]
+    public async Task BothAloneAtOnce_Meeting_EachAddressIsAnnouncedAgain()
+    {
+        const string Stale = "02:00:00:00:00:99";
+        await using var cluster = await StartAsync();
+        var (first, second, client) = (cluster.Daemons[0], cluster.Daemons[1], cluster.Network.Client);
+        Assert.Equal(0, (await client.RunAsync(["sysctl", "-qw", "net.ipv4.ip_forward=0"], Test)).ExitCode);
+        await cluster.Network.PartitionAsync([first.Host], [second.Host], Test);
+        await cluster.UntilAsync(first, "node1 has everything", s => ClusterOfHosts.IsWithout(s, "node2"), Test);
+        await cluster.UntilAsync(second, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
+        foreach (var address in (IPAddress[])[Front1, PairConfiguration.AddressOf(2)])
+        {
+            string[] words = ["ip", "neigh", "replace", $"{address}", "lladdr", Stale, "dev", "eth0", "nud", "stale"];
+            Assert.Equal(0, (await client.RunAsync(words, Test)).ExitCode);
+        }
+
+        await RepairAsync(cluster);
+
+        Assert.DoesNotContain(Stale, (await client.RunAsync(["ip", "neigh"], Test)).Output, StringComparison.Ordinal);
+    }
+
     /// <summary>Both hosts were off. The last survivor continues by itself. The other node waits for it, or for an
     /// operator's confirmation that it is off.</summary>
     [Fact]
