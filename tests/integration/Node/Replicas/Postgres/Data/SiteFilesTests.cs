@@ -83,7 +83,8 @@ public sealed class SiteFilesTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
         string[] words = ["-c", "read line", "pg_rewind", $"--target-pgdata={own.Files.Data}"];
-        using var orphan = Process.Start(new ProcessStartInfo("sh", words) { RedirectStandardInput = true })!;
+        var start = new ProcessStartInfo("sh", words) { RedirectStandardInput = true, UseShellExecute = false };
+        using var orphan = Process.Start(start)!;
 
         _ = await FollowAsync(own, primary);
 
