@@ -16,6 +16,10 @@ internal sealed class PathMonitor
     /// <summary>Several keep-alives, and well below the 7 s after which commits stop waiting for a replica.</summary>
     private static readonly TimeSpan FailedAfter = TimeSpan.FromSeconds(2);
 
+    /// <summary>Each change of the path pauses commits, so a flapping link must not win it back.</summary>
+    private static readonly TimeSpan AvoidedFor = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<IPAddress, TimeSpan> _avoidedUntil = new();
     private readonly ConcurrentDictionary<NodeId, Recent> _recent = new();
     private readonly ConcurrentDictionary<NetworkPath, long> _heardAt = new();
     private readonly ConcurrentDictionary<IPAddress, TimeSpan> _expectedAt = new();
@@ -39,13 +43,19 @@ internal sealed class PathMonitor
     public TimeSpan SilenceOf(NetworkPath path) =>
         HeardAgo(path) ?? MonotonicClock.Now - _expectedAt.GetValueOrDefault(path.Other, MonotonicClock.Now);
 
-    /// <summary>The first of the paths to one node that works: it has not missed the messages of the last
-    /// <see cref="FailedAfter"/>. So the choice stays as it is while the whole node is silent.</summary>
+    /// <summary>The first of the paths to one node that works, preferably one that has not failed lately. A path has
+    /// failed if it has missed the messages of the last <see cref="FailedAfter"/>. So the choice stays as it is while
+    /// the whole node is silent.</summary>
     /// <returns>The other node's address; null: there is no path.</returns>
-    public IPAddress? FirstWorking(IEnumerable<NetworkPath> paths)
+    public IPAddress? FirstWorking(IEnumerable<NetworkPath> paths) =>
+        FirstWorking([.. paths.Select(path => (path.Other, SilenceOf(path)))], MonotonicClock.Now);
+
+    internal IPAddress? FirstWorking((IPAddress Other, TimeSpan Silence)[] paths, TimeSpan now)
     {
-        var all = paths.Select(path => (path.Other, Silence: SilenceOf(path))).ToArray();
-        return all.FirstOrDefault(path => path.Silence <= all.Min(other => other.Silence) + FailedAfter).Other;
+        var hasFailed = paths.ToLookup(p => p.Silence > paths.Min(best => best.Silence) + FailedAfter, p => p.Other);
+        foreach (var address in hasFailed[true])
+            _avoidedUntil[address] = now + AvoidedFor;
+        return hasFailed[false].OrderBy(address => now < _avoidedUntil.GetValueOrDefault(address)).FirstOrDefault();
     }
 
     /// <summary>Messages should come from this address from now on.</summary>

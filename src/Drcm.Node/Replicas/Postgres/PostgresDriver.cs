@@ -398,7 +398,7 @@ internal sealed class PostgresDriver : IReplicaDriver
             catch (Exception e)
                 when (e is ReplicaException or IOException or UnauthorizedAccessException or OperationCanceledException)
             {
-                _orderWork.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
+                _orderWork.IsErrorOfStart = IsErrorOfStart(order, e);
                 if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException)
                     RecordFailure(e.Message);
                 hasLongWorkFailed = _orderWork.IsErrorCostly = e is DatabaseException { IsCostly: true };
@@ -411,6 +411,16 @@ internal sealed class PostgresDriver : IReplicaDriver
             await Task.Delay(pause, _context.Time, cancellationToken).ContinueWith(_ => { }, TaskScheduler.Default);
         }
     }
+
+    /// <summary>Whatever keeps a server from starting for a takeover may last, so an operator has to get a way out.
+    /// Without its WAL, a server does not end: it waits, and accepts no session.</summary>
+    private bool IsErrorOfStart(ReplicaOrder order, Exception error) =>
+        error is DatabaseException { IsOfStart: true }
+        || (
+            order is DetachReplica
+            && !_maintenance.IsOn
+            && (_server.Running, error) is (null, _) or ({ IsReady: false }, IOException)
+        );
 
     private async Task StepUnderLockAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {

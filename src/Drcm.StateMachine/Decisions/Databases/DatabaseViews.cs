@@ -58,6 +58,7 @@ public static class DatabaseViews
             HangTimeout = state.Level >= FeatureLevel.Fifth ? row.HangTimeout : default,
             IsMaintained = isMaintained,
             Maintained = [.. all.Where(node => !isMaintained && Maintenance.Covers(state, node))],
+            StandingBy = [.. nodes.Where(n => n.Standby != StandbyKind.None).Select(n => n.Id)],
             IsAlone = state.Pair is { IsSolo: true },
             HasWatched = view.HasWatched,
             TakeoverFor = view.TakeoverFor.GetValueOrDefault(database?.TakeoverAt ?? LogIndex.None),

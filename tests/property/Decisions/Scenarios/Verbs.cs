@@ -116,6 +116,7 @@ internal static class Verbs
         ["refusing"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = true })),
         ["accepting"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = false })),
         ["start-fails"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { FailsToStart = true })),
+        ["start-works"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { FailsToStart = false })),
         ["replays"] = (run, words) =>
             Copies(run, words[..3], copy => copy.Say(r => r with { RecoveryLeft = Whole(words[3]) })),
         ["hasty"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { HasAsyncCommits = true })),

@@ -67,6 +67,7 @@ public sealed class DatabaseSiteTests
             "startable postgres:shop@n1 on n1",
             "startable postgres:shop@n1 on n2",
             "quick shop on n1 n2 n3",
+            "start-works shop on n1 n2 n3",
             "good promotion:shop on n2",
             .. Nodes.Select(node => $"good postgres:shop on {node}"),
             "quietly run",

@@ -50,7 +50,11 @@ internal sealed class HistoryCheck(Attempt attempt, ReplicaOrder order)
         if (!order.IsInDoubt)
             await CheckTimelineAsync(await attempt.AskAsync(new Step.ReadHistory(end.Timeline)));
         // Such data come from a backup or a snapshot, and may lack commits that the copy has confirmed.
-        if (attempt.Memory is not { IsStray: false, DurableWalEnd: var known } || end >= known)
+        // A replica stores the timeline of its last checkpoint, so a newer timeline proves nothing.
+        if (
+            attempt.Memory is not { IsStray: false, DurableWalEnd: var known }
+            || (end >= known && end.Position >= known.Position)
+        )
             return;
         await attempt.RenameAsync();
         await attempt.TellAsync(

@@ -36,7 +36,7 @@ internal static class AcceptedLoss
                     : node == database.Last.Node
                         ? $"an operator chose the data of {database.FullName} that {node} has now, "
                             + "and gave up any rows that they lack"
-                    : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
+                    : $"an operator gave up rows of {database.FullName} that only {Holders(database, view)}: "
                         + $"{node} continues with its copy, which {DescribeLoss(database, view, node)}"
             ),
             null
@@ -79,6 +79,12 @@ internal static class AcceptedLoss
                 + $"{database.FullName}; if a lost node was the primary after it, those rows are given up"
         );
     }
+
+    /// <summary>Who has the commits that are given up, as in "n1 has".</summary>
+    private static string Holders(DatabaseState database, DatabaseView view) =>
+        view.FailingToStart.Except([database.Last.Node]).ToArray() is [_, ..] failing
+            ? $"{database.Last.Node} has, and perhaps {Words.List(failing)}, where {database.Server} fails to start"
+            : $"{database.Last.Node} has";
 
     private static string DescribeLoss(DatabaseState database, DatabaseView view, NodeId node)
     {

@@ -88,9 +88,12 @@ internal static class ChoosePrimary
     public static bool IsCandidate(DatabaseState database, DatabaseView view, ReportedReplica replica) =>
         view.IsFitForPrimary(replica)
         && !view.IsBarredAsRemote(database, replica)
-        && (
-            !view.Maintained.Contains(replica.Node)
-            || view.Copies.Any(other => !view.Maintained.Contains(other.Node) && IsCandidate(database, view, other))
+        && (!view.Maintained.Contains(replica.Node) || CanHandOver(database, view));
+
+    /// <summary>Whether a switchover would have a target. In a takeover, only its answer shows that it runs.</summary>
+    private static bool CanHandOver(DatabaseState database, DatabaseView view) =>
+        (database.AwaitsPrimary ? Answers(database, view) : [.. view.Copies]).Any(other =>
+            !view.Maintained.Union(view.StandingBy).Contains(other.Node) && IsCandidate(database, view, other)
         );
 
     /// <summary>The answers: reports of replicas that have detached for this takeover. After any other report, a

@@ -139,7 +139,7 @@ public sealed record DatabaseOutlook(
             return report.Receipt == StreamState.Lost ? NotStreamingClause : "is remote";
         if (!IsDecidable)
             return "would have no quorum";
-        var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
+        var answering = Others.Where(c => View.IsUp(c) && c.Report is { CannotAnswer: false, FailsToStart: false });
         // A neighbour takes over if it has as much WAL as the synchronous replicas, and otherwise one of those does.
         var isCandidate =
             State.Successors.Copies.Contains(report.Copy)

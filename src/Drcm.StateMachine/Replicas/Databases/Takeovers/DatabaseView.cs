@@ -50,6 +50,9 @@ public sealed record DatabaseView
     /// <summary>Nodes that are in maintenance while the database is not.</summary>
     public ImmutableSortedSet<NodeId> Maintained { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
+    /// <summary>Nodes that stand by. They may be promoted, but no switchover goes to them.</summary>
+    public ImmutableSortedSet<NodeId> StandingBy { get; init; } = ImmutableSortedSet<NodeId>.Empty;
+
     /// <summary>In a cluster of two voters, the leader continues without its peer (rules T1 to T6 of
     /// docs/internals/ownership.md).</summary>
     public bool IsAlone { get; init; }
@@ -111,6 +114,9 @@ public sealed record DatabaseView
     /// A server that fails to start does not count, because its data may be damaged for good.</summary>
     public bool HasAllCommits(DatabaseState database) =>
         Succession.CoversAllCommits(database, Copies.Where(c => IsUp(c) && !c.Report.FailsToStart));
+
+    /// <summary>The nodes that are up, and whose server fails to start.</summary>
+    public NodeId[] FailingToStart => [.. Copies.Where(c => IsUp(c) && c.Report.FailsToStart).Select(c => c.Node)];
 
     /// <summary>Whether the replica may be synchronous: its node is up, and neither parting nor remote.</summary>
     public bool MayBeSynchronous(ReportedReplica replica) =>

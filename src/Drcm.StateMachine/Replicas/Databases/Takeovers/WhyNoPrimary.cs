@@ -94,11 +94,10 @@ internal static class WhyNoPrimary
         }
         if (Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
         {
-            NodeId[] failing = [.. view.Copies.Where(c => view.IsUp(c) && c.Report.FailsToStart).Select(c => c.Node)];
             // Without another copy to continue with, the status names only the failed start.
             return AcceptedLoss.Remedy(database, view, "that copy") is [_, ..] way
-                ? $"{name} waits for {Words.List(failing)}, where {database.Server} fails to start, and which may "
-                    + $"have the newest rows{way}"
+                ? $"{name} waits for {Words.List(view.FailingToStart)}, where {database.Server} fails to start, and "
+                    + $"which may have the newest rows{way}"
                 : null;
         }
         return database.Successors.IsNobody

@@ -36,6 +36,25 @@ public sealed class PathMonitorTests
         Assert.NotNull(book.HeardAgo(Other));
     }
 
+    [Fact]
+    public void FirstWorking_FirstPathFlaps_ReturnsToItOnlyWhenItHasLasted()
+    {
+        var monitor = new PathMonitor();
+        IPAddress? At(int now, int first, int second) =>
+            monitor.FirstWorking(
+                [(One.Other, TimeSpan.FromSeconds(first)), (Other.Other, TimeSpan.FromSeconds(second))],
+                TimeSpan.FromSeconds(now)
+            );
+
+        Assert.Equal(One.Other, At(now: 100, first: 1, second: 0));
+        Assert.Equal(One.Other, At(now: 110, first: 9, second: 9));
+        Assert.Equal(Other.Other, At(now: 120, first: 3, second: 0));
+        Assert.Equal(Other.Other, At(now: 130, first: 0, second: 0));
+        Assert.Equal(One.Other, At(now: 190, first: 0, second: 0));
+        Assert.Equal(Other.Other, At(now: 200, first: 3, second: 0));
+        Assert.Equal(One.Other, At(now: 210, first: 0, second: 3));
+    }
+
     /// <summary>The path monitor lets a message pass that arrives twice over one path. The core counts it, because
     /// somebody should look into it.</summary>
     [Fact]

@@ -36,6 +36,9 @@ public sealed class SickStandbyTests
 
         await trio.UntilAsync(sick, r => r is { Role: ReplicaRole.Down, Receipt: StreamState.Lost });
         Assert.Equal(running, trio[well].Database.Server.Running?.Id);
+
+        var takeover = trio.BeginTakeover();
+        Assert.False((await trio.UntilAsync(sick, r => r.FailsToStart && r.Entry == takeover)).IsSilent);
     }
 
     /// <summary>As when the key is rotated, or a network fails, while the replica cannot connect.</summary>
