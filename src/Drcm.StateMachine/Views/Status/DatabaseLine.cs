@@ -119,11 +119,14 @@ public sealed record DatabaseLine(
     /// <summary>Why no replica that could be promoted would get the database's clients; null: one would.</summary>
     private static string? WhyAllHeld(DatabaseOutlook seen, ClusterState state)
     {
+        var members = Topology.Of(state.Definition!).Slots[seen.Slot].Unit.Members;
+        var links = members.Select(member => member.Resource).OfType<IpAddressDefinition>().Select(ip => ip.Link);
         string?[] reasons =
         [
             .. seen.FailoverCandidates.Select(node =>
                 state.Nodes[node].Standby != StandbyKind.None ? $"{node} stands by"
                 : Maintenance.Covers(state, node) ? $"{node} is in maintenance"
+                : links.Any(state.Nodes[node].LostLinks.ContainsKey) ? $"{node} has no working link for the address"
                 : null
             ),
         ];
