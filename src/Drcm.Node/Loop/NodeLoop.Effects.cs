@@ -133,7 +133,7 @@ internal sealed partial class NodeLoop : INodeEffects
         MakeUpForMissed(events);
         var isNews = IsCaughtUp(events);
         // The other node of a pair may have announced this node's addresses while the two were split.
-        if (isNews && events.Any(applied => applied.Event.Event is QuorumConflict or QuorumSoloLeft))
+        if (isNews && events.Any(applied => applied.Event.Event is QuorumSoloLeft))
             _parts.FloatingAddresses.AnnounceAll();
         var now = _parts.Clock.Now;
         _parts.Meter.Applied(now, _core.State, events, isNews, node => _core.HeardAgo(now, node));
