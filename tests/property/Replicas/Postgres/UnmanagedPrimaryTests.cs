@@ -61,6 +61,23 @@ public sealed class UnmanagedPrimaryTests
             WhyNoPrimary.Of(Recorded, ViewOf(Stray, Replica with { IsStray = hasReplicaFollowed }))
         );
 
+    /// <summary>It has lost WAL after its promotion, so it is not the one that has the newest rows.</summary>
+    [Fact]
+    public void WhyNoPrimary_LastPrimaryHasOtherData_AdvisesToStartTheOthersFirst() =>
+        Assert.StartsWith(
+            "postgres:shop waits for your choice: n1 has other data than at its promotion, so no copy is proven to "
+                + "have all acknowledged rows; first start the nodes that are down",
+            WhyNoPrimary.Of(
+                Recorded,
+                ViewOf(Stray with { WasUnmanaged = false, IsStray = false }, Replica) with
+                {
+                    Up = [N1],
+                    IsRestUp = false,
+                }
+            ),
+            StringComparison.Ordinal
+        );
+
     [Fact]
     public void WhyNoPrimary_AllCopiesAreStray_WaitsForNoNode() =>
         Assert.StartsWith(

@@ -68,9 +68,9 @@ internal static class ChoosePrimary
             + $"{Words.List(awaited)}, {aim}";
     }
 
-    /// <summary>The node that would be promoted if it did not have a full disk or a missing tablespace. The status
-    /// names it as the reason for the wait. Null: the takeover waits for neither.</summary>
-    public static NodeId? CandidateWithFullDisk(DatabaseState database, DatabaseView view)
+    /// <summary>The node that would be promoted but for a full disk, a missing tablespace or its maintenance. The
+    /// status names it as the reason for the wait. Null: the takeover waits for none of these.</summary>
+    public static NodeId? BlockedCandidate(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
         var haveAnswered =

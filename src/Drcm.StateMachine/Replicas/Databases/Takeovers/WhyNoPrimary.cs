@@ -87,9 +87,14 @@ internal static class WhyNoPrimary
                 return $"{name} has no node that can be its primary at present: {why}"
                     + string.Concat(view.Maintained.Intersect(view.Up).Select(node => $"; {node} is in maintenance"));
             }
-            if (ChoosePrimary.CandidateWithFullDisk(database, view) is not { } unable)
+            if (ChoosePrimary.BlockedCandidate(database, view) is not { } unable)
                 return null;
-            var lacking = view.Of(unable) is { LacksTablespace: true } ? "a tablespace" : "room on the disk";
+            var lacking = view.Of(unable) switch
+            {
+                { LacksTablespace: true } => "a tablespace",
+                { IsUnable: false } when view.Maintained.Contains(unable) => "the end of the maintenance",
+                _ => "room on the disk",
+            };
             return $"{name} waits for {lacking} of {unable}, which has the newest rows";
         }
         if (Succession.CoversAllCommits(database, view.Copies.Where(view.IsUp)))
@@ -99,6 +104,16 @@ internal static class WhyNoPrimary
                 ? $"{name} waits for {Words.List(view.FailingToStart)}, where {database.Server} fails to start, and "
                     + $"which may have the newest rows{way}"
                 : null;
+        }
+        if (
+            database.Successors.IsNobody
+            && view.Copies.Any(c => view.IsUp(c) && c.Node == lastPrimary && c.Report.Copy != database.Last.Copy)
+            && AcceptedLoss.Choice(database, view) is [_, ..] choice
+        )
+        {
+            return $"{name} waits for your choice: {lastPrimary} has other data than at its promotion, so no copy is "
+                + "proven to have all acknowledged rows"
+                + $"{(view.IsRestUp ? "" : "; first start the nodes that are down, which may have more")}{choice}";
         }
         return database.Successors.IsNobody
             ? $"{name} waits for {lastPrimary}, which alone has the newest rows: {why}{remedy}"
