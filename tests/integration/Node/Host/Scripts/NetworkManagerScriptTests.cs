@@ -37,7 +37,9 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
                 while read -r a; do
                     grep -qxF "$a" $profile || ip addr del "$a" dev eth0
                 done
-                add() { while read -r a; do ip addr replace "$a" dev eth0; done <$profile; }
+                # Read now: what is added later must not be the profile of the next test.
+                wanted=$(cat $profile)
+                add() { for a in $wanted; do ip addr replace "$a" dev eth0; done; }
                 if [ -e /run/probes ]; then (sleep 0.3; add) >/dev/null 2>&1 & else add; fi
                 ;;
             *) echo "nmcli: not foreseen: $*" >&2; exit 2 ;;
