@@ -41,8 +41,8 @@ public sealed class ReadinessStories
         [
             $"{a.Name} cannot connect to {b.Name}: TCP port {definition.TcpPort} of {b.Address} refuses it; "
                 + "open that port",
-            $"datagrams of {b.Name} do not reach {a.Name}: UDP port {definition.UdpPort} of "
-                + $"{a.Address} is closed; open",
+            $"datagrams of {b.Name} do not reach {a.Name}: none arrives at UDP port {definition.UdpPort} of "
+                + $"{a.Address}; check that network, and open that port",
             $"large packets of {a.Name} do not reach {leader.Name}: packets of 2000 bytes to {leader.Address} are lost",
             $"another machine has {leader.Address}, the keep_alive_ip of {leader.Name}: 02:00:00:88:00:",
             $"{a.Name} exposes a secret: /etc/drcm/.auth/authkey has mode 0644",

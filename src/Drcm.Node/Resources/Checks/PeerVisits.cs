@@ -109,7 +109,7 @@ internal sealed class PeerVisits
             arrived = largest;
         }
         return arrived == 0
-            ? sight.With(HostFaultKind.Udp, $"UDP port {place.Port} of {place.Address} is closed")
+            ? sight.With(HostFaultKind.Udp, $"none arrives at UDP port {place.Port} of {place.Address}")
             : sight.With(HostFaultKind.Mtu, $"packets of {mtu} bytes to {place.Address} are lost, small ones arrive");
     }
 

@@ -129,8 +129,8 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         {
             HostFaultKind.Clock => "let all nodes follow a time server, for example with timedatectl set-ntp true",
             HostFaultKind.Time => $"check that {node} reaches its time server",
-            HostFaultKind.Tcp or HostFaultKind.Udp =>
-                $"open that port for {node} in the firewalls on the way to {Subject}",
+            HostFaultKind.Tcp => $"open that port for {node} in the firewalls on the way to {Subject}",
+            HostFaultKind.Udp => $"check that network, and open that port for {node} in its firewalls",
             HostFaultKind.Unheard => $"check the network between {node} and {Subject}",
             HostFaultKind.Mtu => "give both hosts the same MTU (ip link), and the switches between them at least that",
             HostFaultKind.Address => "give that machine another address; the switch knows the port of its MAC address",
