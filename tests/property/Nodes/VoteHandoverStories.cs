@@ -93,6 +93,21 @@ public sealed class VoteHandoverStories
         }
     }
 
+    /// <summary>n3 was cut off before it went off. So it has expired n1, and still has that promise when
+    /// it returns without a vote.</summary>
+    [Theory]
+    [MemberData(nameof(Orders))]
+    public void Patch_TheThirdWasCutOff_TheRemainingNodeKeepsItsAddressAndAllVoteAgain(
+        string shape,
+        string leader,
+        string first
+    )
+    {
+        var world = WithoutThird(shape, leader, wasCutOff: true);
+
+        Assert.True(Patch(world, new(first), () => !Serves(world)), ClusterStories.Failure(world));
+    }
+
     [Fact]
     public void Patch_TwoOfFiveAreAway_OnlyTheyLeave()
     {
@@ -279,10 +294,21 @@ public sealed class VoteHandoverStories
             world.Log.Leader
         );
 
-    private static World WithoutThird(string shape, string leader, WorldRules? rules = null)
+    private static World WithoutThird(string shape, string leader, WorldRules? rules = null, bool wasCutOff = false)
     {
         var world = new World(1, new ClusterStory(1, 3, 0, [], shape).Definition, rules ?? WorldRules.All);
         Until(world, () => world.IsSettled() && world.Truth.Nodes.Values.All(n => n.Status == NodeStatus.Up));
+        if (wasCutOff)
+        {
+            foreach (var node in new[] { N1, N2 })
+            {
+                world.Network.Cut(node, N3, Reboot * 2);
+                world.Network.Cut(N3, node, Reboot * 2);
+            }
+            world.Network.CutService(N3, Reboot * 2, isOut: true, isIn: true);
+            world.RunFor(Reboot);
+            Assert.Equal(NodeStatus.Down, world.Truth.Nodes[N3].Status);
+        }
         Lose(world, N3);
         while (world.Log.Leader?.Value != leader)
         {

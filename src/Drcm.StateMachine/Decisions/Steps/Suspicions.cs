@@ -65,14 +65,21 @@ internal static class Suspicions
     }
 
     /// <summary>A suspicion that did not end in death is closed when all voters that had expired the node receive its
-    /// keep-alives again (O5).</summary>
+    /// keep-alives again (O5). So is that of former voters, who could otherwise never acknowledge the node
+    /// again.</summary>
     public static void Close(Plan plan, LeaderView view)
     {
+        var formerVoters = view
+            .Reports.Where(heard => !heard.Value.Report.Expiries.IsEmpty && !plan.State.Voters.Contains(heard.Key))
+            .Select(heard => heard.Key)
+            .ToImmutableSortedSet();
         foreach (var node in plan.State.Nodes.Values)
         {
             if (node.Status != NodeStatus.Up || !CurrentReports.IsFresh(view, node))
                 continue;
             var suspicion = Suspicion.Of(plan.State, view, node);
+            if (suspicion.By.IsEmpty)
+                suspicion = Suspicion.Among(formerVoters, plan.State, view, node);
             if (suspicion.By.IsEmpty || !suspicion.AllHearAgain)
                 continue;
             plan.Emit(
@@ -91,11 +98,19 @@ internal static class Suspicions
 /// <param name="AllHearAgain">All of these voters that are up receive the node's keep-alives again.</param>
 internal readonly record struct Suspicion(ImmutableArray<NodeId> By, bool AllHearAgain)
 {
-    public static Suspicion Of(ClusterState state, LeaderView view, NodeState suspect)
+    public static Suspicion Of(ClusterState state, LeaderView view, NodeState suspect) =>
+        Among(state.Voters, state, view, suspect);
+
+    public static Suspicion Among(
+        ImmutableSortedSet<NodeId> voters,
+        ClusterState state,
+        LeaderView view,
+        NodeState suspect
+    )
     {
         var by = ImmutableArray.CreateBuilder<NodeId>();
         var allHear = true;
-        foreach (var voter in state.Voters)
+        foreach (var voter in voters)
         {
             if (!state.Nodes.TryGetValue(voter, out var node) || CurrentReports.Of(view, node) is not { } heard)
                 continue;

@@ -160,7 +160,7 @@ public class LeaseCore
         peer.Hear(now, m, View.State.Version);
         if (View.Promises.IsSuspended)
             return;
-        if (View.IsVoter || View.IsComingVoter)
+        if (View.Acknowledges)
         {
             var kind = _voter.Hear(now, peer, m.Report, o);
             if (kind == AnswerKind.Withheld && !m.Report.IsDeafToYou && !(peer.Waiting?.Sequence >= m.Sequence))

@@ -107,10 +107,12 @@ internal sealed class LeaseView
     /// spool was replaced: the former promises are lost.</summary>
     public bool IsVoter => Voters.Contains(Node.Self) && TakesPart && Own?.IsReplaced != true;
 
-    /// <summary>This node is about to become a voter. It already acknowledges keep-alives, so that a lease that needs
-    /// its vote has it from the first moment: of two voters, neither may be missing. In a solo generation it only
-    /// answers that it follows.</summary>
-    public bool IsComingVoter =>
+    /// <summary>A node that is about to become a voter already acknowledges keep-alives, so that a lease that needs its
+    /// vote has it from the first moment: of two voters, neither may be missing.</summary>
+    public bool Acknowledges => IsVoter || IsComingVoter;
+
+    /// <summary>Not in a solo generation, where this node only answers that it follows.</summary>
+    private bool IsComingVoter =>
         !Voters.Contains(Node.Self)
         && !Voters.IsEmpty
         && TakesPart

@@ -123,10 +123,11 @@ internal class Voter(LeaseView view)
         view.Promises.Store(o);
     }
 
-    /// <summary>Expiries that this voter reports: only those that are on disk.</summary>
+    /// <summary>Expiries that this voter reports: only those that are on disk. A node that is to vote again
+    /// reports those that it still has, because only the leader can end them.</summary>
     public ImmutableArray<Expiry> Expiries(TimeSpan now)
     {
-        if (!view.IsVoter)
+        if (!view.Acknowledges)
             return [];
         var expiries = ImmutableArray.CreateBuilder<Expiry>();
         foreach (var (id, promise) in view.Promises.Wanted.Promises)
@@ -139,7 +140,7 @@ internal class Voter(LeaseView view)
 
     /// <summary>As <see cref="Expiries"/>, for one node.</summary>
     public ImmutableArray<Expiry> ExpiryOf(TimeSpan now, NodeId id) =>
-        view.IsVoter && Reported(now, id, view.Promises.Of(id)) is { } expiry ? [expiry] : [];
+        view.Acknowledges && Reported(now, id, view.Promises.Of(id)) is { } expiry ? [expiry] : [];
 
     private Expiry? Reported(TimeSpan now, NodeId id, Promise promise) =>
         promise.ExpiredInRound is { } round
