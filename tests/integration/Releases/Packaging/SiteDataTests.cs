@@ -33,6 +33,42 @@ public sealed class SiteDataTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("mkdir data; ln -s ../../data var/spool/drcm", "var/spool/drcm")]
+    [InlineData("mkdir var/spool/drcm; echo '[ ${2##*var/} = spool/drcm ]' >mounted", "var/spool/drcm")]
+    [InlineData("mkdir var/log/drcm; echo '[ ${2##*var/} = log/drcm ]' >mounted", "var/log/drcm")]
+    public async Task Purge_DirectoryIsALinkOrADisk_ItsFilesStayAndItIsNamed(string made, string directory)
+    {
+        _shell.StandIn("mountpoint", $"[ -e {_shell["mounted"]} ] && . {_shell["mounted"]}");
+
+        var said = await RunAsync(
+            "packaging/deb/postrm",
+            "purge",
+            $"mkdir -p var/spool var/log; {made}; touch {directory}/mine",
+            $"ls {directory}"
+        );
+
+        Assert.Equal(
+            $"drcm: {_shell[directory]} is a link or a mounted disk, so its files stay until you delete them\nmine\n",
+            said
+        );
+    }
+
+    [Theory]
+    [InlineData("authkey authkey.previous", "")]
+    [InlineData("authkey authkey.sha1 mail", "etc/drcm\netc/drcm/.auth\netc/drcm/.auth/mail\n")]
+    public async Task Purge_Secrets_OnlyTheAuthKeysGo(string files, string left)
+    {
+        var said = await RunAsync(
+            "packaging/deb/postrm",
+            "purge",
+            $"mkdir -p etc/drcm/.auth; (cd etc/drcm/.auth; touch {files})",
+            "find etc -mindepth 1 | sort"
+        );
+
+        Assert.Equal(left, said);
+    }
+
     [Fact]
     public async Task Entrypoint_CrontabOfTheSite_IsKeptWhereCronIgnoresIt()
     {
