@@ -6,8 +6,8 @@ internal static class RunsHereCommand
 {
     private const string Explanation =
         "for scripts: does this node run a resource, or all members of a group? The exit code is 0 for yes, 1 for no, "
-        + "2 for an unknown name, and 3 without quorum or daemon. The answer is no lock: the resource can move "
-        + "right after it";
+        + "2 for an unknown or ambiguous name, and 3 without quorum or daemon. The answer is no lock: the resource "
+        + "can move right after it";
 
     /// <summary>An answer that took longer than the lease it reports proves nothing. On a busy host, the next one is
     /// usually faster.</summary>
@@ -30,7 +30,7 @@ internal static class RunsHereCommand
     }
 
     /// <param name="age">Upper bound of the time since the daemon built the status.</param>
-    /// <exception cref="ControlException">The name is unknown, or the node has no lease.</exception>
+    /// <exception cref="ControlException">The name is unknown or ambiguous, or the node has no lease.</exception>
     internal static (int Exit, string Text) Answer(ClusterStatus status, TimeSpan age, string name)
     {
         var self = status.Cluster.Node;
@@ -44,14 +44,8 @@ internal static class RunsHereCommand
                 ExitCodes.Unavailable
             );
         }
-        var slots = status.Slots.Where(slot => SlotNames.Means(name, slot)).ToList();
-        if (slots.Count == 0)
-        {
-            var known = EventNamesKnown.Subject(new EventFilter(null, null, name), status);
-            throw new ControlException($"there is no resource {name}", known?.Remedy ?? "", ExitCodes.Usage);
-        }
         // Several nodes may each run their own instance of a resource. One instance on this node is enough.
-        var missing = slots
+        var missing = SlotsOf(name, status)
             .GroupBy(slot => slot.Resource)
             .FirstOrDefault(instances => !instances.Any(slot => slot.Owner == self && slot.IsRunning));
         if (missing is null)
@@ -59,6 +53,30 @@ internal static class RunsHereCommand
         return missing.FirstOrDefault(slot => slot.IsRunning) is { Owner: { } owner }
             ? (ExitCodes.Failed, $"no: {missing.Key} runs on {owner}, and this is {self}")
             : (ExitCodes.Failed, $"no: {missing.Key} does not run; see drcm why {missing.Key}");
+    }
+
+    /// <summary>A group wins over resources with its nickname. Resources that only share a nickname may run on
+    /// different nodes, and then no node would answer yes.</summary>
+    private static List<SlotLine> SlotsOf(string name, ClusterStatus status)
+    {
+        var members = status.Slots.Where(slot => SlotNames.MeansGroupOf(name, slot)).ToList();
+        if (members.Count > 0)
+            return members;
+        var slots = status.Slots.Where(slot => SlotNames.Means(name, slot)).ToList();
+        return slots.Select(slot => slot.Resource).Distinct().ToList() switch
+        {
+            [] => throw new ControlException(
+                $"there is no resource {name}",
+                EventNamesKnown.Subject(new EventFilter(null, null, name), status)?.Remedy ?? "",
+                ExitCodes.Usage
+            ),
+            [_] => slots,
+            var several => throw new ControlException(
+                $"{name} is the nickname of {Words.List(several)}",
+                "name one of them, or put them into a group",
+                ExitCodes.Usage
+            ),
+        };
     }
 
     private static bool HasLease(ClusterStatus status, TimeSpan age) =>

@@ -35,6 +35,13 @@ public sealed class RunsHereTests
             },
             Slot("service", "dns", "n2"),
             Slot("service", "dns", "n1"),
+            Slot("ip", "shop", "n1") with
+            {
+                Group = "group:shop",
+            },
+            Slot("application", "shop", "n2"),
+            Slot("ip", "ftp", "n1"),
+            Slot("service", "ftp", "n1"),
         ],
     };
 
@@ -48,6 +55,9 @@ public sealed class RunsHereTests
     [InlineData("mail", 1, "no: ip:mail runs on n2, and this is n1\n")]
     [InlineData("late", 1, "no: ip:late does not run; see drcm why ip:late\n")]
     [InlineData("site", 1, "no: service:nginx does not run; see drcm why service:nginx\n")]
+    [InlineData("shop", 0, "yes: shop runs on n1\n")]
+    [InlineData("ip:ftp", 0, "yes: ip:ftp runs on n1\n")]
+    [InlineData("ftp", 2, "")]
     [InlineData("wbe", 2, "")]
     public async Task RunsHere_WithALease_AnswersWithItsExitCode(string words, int exit, string output)
     {
