@@ -57,6 +57,24 @@ public sealed class EventTailTests
     }
 
     [Fact]
+    public async Task Follow_ConnectionLostBeforeTheFirstEvent_GoesOnWithWhatWasCommittedMeanwhile()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        var applied = FakeDaemon.Status.Cluster.Applied;
+        served.Source.Past(FakeDaemon.Event(applied, "node.up", "n1"));
+        var tail = new EventTail(served.Client, _ => { }) { Pace = TimeSpan.FromMilliseconds(5) };
+        await using var events = tail.ReadAsync(All with { Follow = true, Last = 0 }, Token).GetAsyncEnumerator(Token);
+        var next = events.MoveNextAsync().AsTask();
+        await served.Source.Follows.WaitAsync(Token);
+
+        served.Source.Past(FakeDaemon.Event(applied + 1, "node.down", "n1"));
+        await served.RestartAsync();
+
+        Assert.True(await next);
+        Assert.Equal(applied + 1, events.Current.Index);
+    }
+
+    [Fact]
     public async Task Read_WhenNeverReached_IsRefusedAtOnce()
     {
         var tail = new EventTail(new ControlClient("/nowhere/drcm.sock"), _ => { });

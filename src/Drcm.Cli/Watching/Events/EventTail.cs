@@ -19,7 +19,8 @@ internal sealed class EventTail(ControlClient client, Action<ControlException> o
     )
     {
         (long Index, int Ordinal) newest = (0, -1);
-        var wasReached = false;
+        // Where to continue if the connection is lost before the first event.
+        var applied = request.Follow ? (await client.StatusAsync(cancellationToken)).Cluster.Applied : 0;
         var isLost = false;
         while (true)
         {
@@ -34,12 +35,12 @@ internal sealed class EventTail(ControlClient client, Action<ControlException> o
                     if (!await events.MoveNextAsync())
                         break;
                 }
-                catch (ControlException e) when (request.Follow && wasReached && e.Code == ExitCodes.Unavailable)
+                catch (ControlException e) when (request.Follow && e.Code == ExitCodes.Unavailable)
                 {
                     lost = e;
                     continue;
                 }
-                (wasReached, isLost) = (true, false);
+                isLost = false;
                 var line = events.Current;
                 if ((line.Index, line.Ordinal).CompareTo(newest) <= 0)
                     continue;
@@ -52,8 +53,8 @@ internal sealed class EventTail(ControlClient client, Action<ControlException> o
                 onLost(lost);
             isLost = true;
             // The entry that was being read may have more events.
-            if (newest.Index > 0)
-                request = request with { After = newest.Index - 1, Last = null };
+            var after = newest.Index > 0 ? newest.Index - 1 : Math.Max(request.After, applied);
+            request = request with { After = after, Last = null };
             await Task.Delay(Pace, cancellationToken);
         }
     }
