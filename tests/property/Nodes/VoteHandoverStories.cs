@@ -108,6 +108,38 @@ public sealed class VoteHandoverStories
         Assert.True(Patch(world, new(first), () => !Serves(world)), ClusterStories.Failure(world));
     }
 
+    [Theory]
+    [InlineData(Witnessed)]
+    [InlineData(Plain)]
+    public void Patch_TheThirdReturnsAndFailsAgain_TheRemainingNodeKeepsItsAddress(string shape)
+    {
+        var world = WithoutThird(shape, "n1");
+        Submit(world, Standby);
+        Until(world, () => MayReboot(world));
+        Lose(world, N2);
+
+        world.Hosts[N3].Return();
+        Until(world, () => world.Truth.Nodes[N3].Status == NodeStatus.Up);
+        world.RunFor(Reboot);
+        world.Hosts[N3].Lose();
+
+        Assert.False(world.RunUntil(() => !Serves(world), Reboot * 2), ClusterStories.Failure(world));
+    }
+
+    [Fact]
+    public void Patch_ThePatchedNodeIsActivatedWhileItIsOff_TheThirdVotesAgain()
+    {
+        var world = WithoutThird(Plain, "n1");
+        Submit(world, Standby);
+        Until(world, () => MayReboot(world));
+        Lose(world, N2);
+        world.Hosts[N3].Return();
+
+        Submit(world, new Activate(N2));
+
+        Until(world, () => world.Truth.Voters.Contains(N3));
+    }
+
     [Fact]
     public void Patch_TwoOfFiveAreAway_OnlyTheyLeave()
     {
@@ -197,7 +229,7 @@ public sealed class VoteHandoverStories
     }
 
     /// <summary>Follows the manual.</summary>
-    /// <param name="first">Of n2 and n3, the one that gets its vote back first.</param>
+    /// <param name="first">Of n2 and n3, the one that returns first. n3 then waits for n2 with its vote.</param>
     /// <returns>False: it was interrupted, or a step did not end.</returns>
     private static bool Patch(World world, NodeId first, Func<bool> isInterrupted)
     {
@@ -217,7 +249,7 @@ public sealed class VoteHandoverStories
             if (!Reaches(() => world.Truth.Nodes[node].Status == NodeStatus.Up))
                 return false;
             world.Log.Ask(new Activate(node));
-            return Reaches(() => world.Truth.Voters.Contains(node));
+            return (node == N3 && node == first) || Reaches(() => world.Truth.Voters.Contains(node));
         }
 
         bool Reaches(Func<bool> goal)

@@ -46,7 +46,7 @@ internal static class VoteHandovers
         foreach (var node in plan.State.Nodes.Values.Where(n => n.Handover != VoteHandover.None))
         {
             var (id, voters) = (node.Id, plan.State.Voters);
-            if (IsBack(new Reboots(plan.State, view.Reports), node, voters, members))
+            if (IsBack(plan.State, view, node))
                 plan.Emit(new VoteHandoverChanged(id, VoteHandover.None), $"{id} is back: it may vote again");
             else if (node.Handover == VoteHandover.Ordered && !view.IsChangingMembers && !Counts(id))
                 plan.Emit(
@@ -94,16 +94,18 @@ internal static class VoteHandovers
             ? $"{id} still hands its resources over"
             : null;
 
-    /// <summary>A node on standby may reboot again, so it gets no vote that the quorum would need.</summary>
-    private static bool IsBack(
-        Reboots reboots,
-        NodeState node,
-        ImmutableSortedSet<NodeId> voters,
-        ImmutableSortedSet<NodeId> members
-    ) =>
-        reboots.IsPresent(node.Id)
-        && (
-            node.Standby != StandbyKind.Operator
-            || new[] { voters, members }.All(set => reboots.KeepsQuorum(set.Add(node.Id), [node.Id]))
-        );
+    /// <summary>A node on standby may reboot again, so it gets no vote that the quorum would need. While it is off, no
+    /// other node becomes the second voter: that one has just been away, and two voters survive no failure.</summary>
+    private static bool IsBack(ClusterState state, LeaderView view, NodeState node)
+    {
+        var reboots = new Reboots(state, view.Reports);
+        if (!reboots.IsPresent(node.Id))
+            return false;
+        return node.Standby == StandbyKind.Operator
+            ? new[] { state.Voters, view.LogMembers! }.All(set => reboots.KeepsQuorum(set.Add(node.Id), [node.Id]))
+            : state.Voters.Count > 1 || !state.Nodes.Values.Any(IsBeingPatched);
+
+        bool IsBeingPatched(NodeState other) =>
+            other is { Standby: StandbyKind.Operator, Handover: not VoteHandover.None } && !reboots.IsPresent(other.Id);
+    }
 }

@@ -293,7 +293,7 @@ internal static class ClusterFindings
                 "votes-handed-over",
                 names,
                 sentence,
-                "a node gets its vote back when it is up and no longer stands by"
+                "the votes return when these nodes are up and no longer stand by"
             ),
         ];
     }
