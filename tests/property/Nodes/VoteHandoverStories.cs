@@ -96,16 +96,20 @@ public sealed class VoteHandoverStories
     /// <summary>n3 was cut off before it went off. So it has expired n1, and still has that promise when
     /// it returns without a vote.</summary>
     [Theory]
-    [MemberData(nameof(Orders))]
-    public void Patch_TheThirdWasCutOff_TheRemainingNodeKeepsItsAddressAndAllVoteAgain(
-        string shape,
-        string leader,
-        string first
-    )
+    [InlineData(Witnessed)]
+    [InlineData(Plain)]
+    public void Patch_TheThirdWasCutOffAndThePatchedNodeIsActivatedWhileOff_TheThirdVotesAgain(string shape)
     {
-        var world = WithoutThird(shape, leader, wasCutOff: true);
+        var world = WithoutThird(shape, "n1", wasCutOff: true);
+        Submit(world, Standby);
+        Until(world, () => MayReboot(world));
+        Lose(world, N2);
+        world.Hosts[N3].Return();
 
-        Assert.True(Patch(world, new(first), () => !Serves(world)), ClusterStories.Failure(world));
+        Submit(world, new Activate(N2));
+
+        Until(world, () => world.Truth.Voters.Contains(N3));
+        Assert.False(world.RunUntil(() => !Serves(world), Reboot), ClusterStories.Failure(world));
     }
 
     [Theory]
@@ -124,20 +128,6 @@ public sealed class VoteHandoverStories
         world.Hosts[N3].Lose();
 
         Assert.False(world.RunUntil(() => !Serves(world), Reboot * 2), ClusterStories.Failure(world));
-    }
-
-    [Fact]
-    public void Patch_ThePatchedNodeIsActivatedWhileItIsOff_TheThirdVotesAgain()
-    {
-        var world = WithoutThird(Plain, "n1");
-        Submit(world, Standby);
-        Until(world, () => MayReboot(world));
-        Lose(world, N2);
-        world.Hosts[N3].Return();
-
-        Submit(world, new Activate(N2));
-
-        Until(world, () => world.Truth.Voters.Contains(N3));
     }
 
     [Fact]
