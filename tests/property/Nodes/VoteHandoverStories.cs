@@ -131,6 +131,20 @@ public sealed class VoteHandoverStories
     }
 
     [Fact]
+    public void Patch_TheThirdIsOffOnStandby_TheActivatedNodeVotesAgain()
+    {
+        var world = WithoutThird(Plain, "n1");
+        Submit(world, new SetStandby(N3));
+        Until(world, () => world.Truth.Nodes[N3].Standby == StandbyKind.Operator);
+        Submit(world, Standby);
+        Until(world, () => MayReboot(world));
+
+        Submit(world, new Activate(N2));
+
+        Until(world, () => world.Truth.Voters.Contains(N2));
+    }
+
+    [Fact]
     public void Patch_TwoOfFiveAreAway_OnlyTheyLeave()
     {
         var world = new World(1, WorldCluster.Of(5), WorldRules.All);

@@ -143,5 +143,7 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
         && !Remaining(nodes).Intersect(Configured).All(IsWitness);
 
     private string WhyNoVote(NodeId id) =>
-        state.Nodes[id].Handover == VoteHandover.None ? "does not vote yet" : "has no vote while it stands by";
+        state.Nodes[id] is { Handover: not VoteHandover.None, Standby: StandbyKind.Operator }
+            ? "has no vote while it stands by"
+            : "does not vote yet";
 }

@@ -58,6 +58,13 @@ internal static class VoteHandovers
         bool Counts(NodeId id) => members.Contains(id) || plan.State.Voters.Contains(id);
     }
 
+    /// <summary>The vote of a node that an operator activates waits for no other node.</summary>
+    public static void AtActivation(Plan plan, NodeState node)
+    {
+        if (node.Handover == VoteHandover.Done)
+            plan.Emit(new VoteHandoverChanged(node.Id, VoteHandover.None), $"{node.Id} is active: it may vote again");
+    }
+
     /// <summary>The nodes that are to vote now. Those that are away leave first: until then, a majority needs the
     /// others. The votes never stay with witnesses alone, whatever has happened since the order.</summary>
     public static ImmutableSortedSet<NodeId> Wanted(ClusterState state, LeaderView view)
