@@ -110,7 +110,7 @@ internal sealed partial class NewHost(Terminal terminal, string config, bool isS
         string?[] own =
         [
             Path.Exists(config) ? $"{config}; kept as {PlacedFiles.FreeNameBeside(config)}" : null,
-            Entries(Keys).Length > 0 ? $"the auth key; kept in {PlacedFiles.FreeNameBeside(Keys)}" : null,
+            KeyFiles().Length > 0 ? $"the auth key; kept in {PlacedFiles.FreeNameBeside(Keys)}" : null,
             HasBeenUsed(spool) ? $"the cluster log and history; kept in {KeptSpool(spool)}" : null,
         ];
         string[] all = [.. own.OfType<string>(), .. data];
@@ -224,13 +224,22 @@ internal sealed partial class NewHost(Terminal terminal, string config, bool isS
 
     private void WriteKey(byte[]? key)
     {
-        // The whole directory: the daemon would also accept the keys of an unfinished rotation.
-        if (Entries(Keys).Length > 0)
-            _placed.Move(Keys, PlacedFiles.FreeNameBeside(Keys));
+        if (KeyFiles() is { Length: > 0 } former)
+        {
+            var kept = PlacedFiles.FreeNameBeside(Keys);
+            _placed.MakeFolder(kept, AuthKeyRules.DirectoryMode);
+            foreach (var file in former)
+                _placed.Move(file, Path.Combine(kept, Path.GetFileName(file)));
+        }
         _placed.MakeFolder(Keys, AuthKeyRules.DirectoryMode);
-        _placed.AtUndo(() => Array.ForEach(Entries(Keys), File.Delete));
+        _placed.AtUndo(() => Array.ForEach(KeyFiles(), File.Delete));
         AuthKeyFile.Create(config, key);
     }
+
+    /// <summary>Also those of an unfinished rotation, which the daemon would accept. The administrator's passwords are
+    /// in the same directory.</summary>
+    private string[] KeyFiles() =>
+        [.. Entries(Keys).Where(file => file.StartsWith(AuthKeyRules.KeyPathOf(config), StringComparison.Ordinal))];
 
     private void WriteAgreement(string spool, DatabaseDefinition row)
     {
