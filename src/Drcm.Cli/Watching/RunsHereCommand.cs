@@ -71,6 +71,7 @@ internal static class RunsHereCommand
                 ExitCodes.Usage
             ),
             [_] => slots,
+            _ when slots.TrueForAll(slot => slot.Group is not null && slot.Group == slots[0].Group) => slots,
             var several => throw new ControlException(
                 $"{name} is the nickname of {Words.List(several)}",
                 "name one of them, or put them into a group",

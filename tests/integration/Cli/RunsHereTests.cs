@@ -39,6 +39,14 @@ public sealed class RunsHereTests
             {
                 Group = "group:shop",
             },
+            Slot("ip", "cart", "n1") with
+            {
+                Group = "group:shop",
+            },
+            Slot("service", "cart", "n1") with
+            {
+                Group = "group:shop",
+            },
             Slot("application", "shop", "n2"),
             Slot("ip", "ftp", "n1"),
             Slot("service", "ftp", "n1"),
@@ -56,6 +64,7 @@ public sealed class RunsHereTests
     [InlineData("late", 1, "no: ip:late does not run; see drcm why ip:late\n")]
     [InlineData("site", 1, "no: service:nginx does not run; see drcm why service:nginx\n")]
     [InlineData("shop", 0, "yes: shop runs on n1\n")]
+    [InlineData("cart", 0, "yes: cart runs on n1\n")]
     [InlineData("ip:ftp", 0, "yes: ip:ftp runs on n1\n")]
     [InlineData("ftp", 2, "")]
     [InlineData("wbe", 2, "")]
