@@ -28,8 +28,8 @@ internal sealed partial class NewHost(Terminal terminal, string config, bool isS
         .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word()),
     ];
 
-    /// <summary>What a daemon stores: docs/internals/stored-formats.md.</summary>
-    private static readonly string[] SpoolNames =
+    /// <summary>What a daemon stores: docs/internals/stored-formats.md. The package's postrm has them too.</summary>
+    internal static readonly string[] SpoolNames =
     [
         "raft",
         "raft.removed",
@@ -236,10 +236,9 @@ internal sealed partial class NewHost(Terminal terminal, string config, bool isS
         AuthKeyFile.Create(config, key);
     }
 
-    /// <summary>Also those of an unfinished rotation, which the daemon would accept. The administrator's passwords are
-    /// in the same directory.</summary>
+    /// <summary>Also those of an unfinished rotation, which the daemon would accept.</summary>
     private string[] KeyFiles() =>
-        [.. Entries(Keys).Where(file => file.StartsWith(AuthKeyRules.KeyPathOf(config), StringComparison.Ordinal))];
+        [.. Entries(Keys).Intersect(AuthKeyRules.AllPathsOf(config), StringComparer.Ordinal)];
 
     private void WriteAgreement(string spool, DatabaseDefinition row)
     {

@@ -59,6 +59,16 @@ public static class AuthKeyRules
     /// <summary>SHA-1 of the key in hex, for tools of the original.</summary>
     public static string HashPathOf(string configPath) => $"{KeyPathOf(configPath)}.sha1";
 
+    /// <summary>The files that drcm writes. All others in their directory are the administrator's.</summary>
+    public static ImmutableArray<string> AllPathsOf(string configPath) =>
+        [
+            KeyPathOf(configPath),
+            NextPathOf(configPath),
+            PreviousPathOf(configPath),
+            LostPathOf(configPath),
+            HashPathOf(configPath),
+        ];
+
     /// <summary>Faults of a key file. Any error among them forbids its use. Whoever can read the key can act as a node.
     /// Utilities that run for users other than root need that, so it is the administrator's decision, and a cluster
     /// does not stay down for it. Whoever can write the key decides which hosts are nodes.</summary>

@@ -1,5 +1,7 @@
+using Drcm.Cli.Changing.Joining;
 using Drcm.Integration.Tests.Node.Host.Scripts;
 using Drcm.Integration.Tests.Stories.Clusters;
+using Drcm.StateMachine.Configuration.HostChecks;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
@@ -13,60 +15,72 @@ public sealed class SiteDataTests : IDisposable
     public void Dispose() => _shell.Dispose();
 
     [Fact]
+    public async Task Purge_OnlyFilesOfDrcm_LeavesNothing()
+    {
+        var keys = AuthKeyRules.AllPathsOf("etc/drcm/cm.cfg");
+
+        var said = await PurgeAsync(
+            $$"""
+            touch {{string.Join(' ', keys)}} etc/drcm/cm.cfg var/log/drcm/{drcm.log,service_resource.log.2,drcmd.out}
+            cd var/spool/drcm; mkdir {{string.Join(' ', NewHost.SpoolNames)}} raft-2-n1-17
+            touch raft/vote pauses.drcm-tmp set-aside audit.db{,.damaged}{,-wal,-shm}; cd $dir
+            """,
+            "find etc var -name '*drcm*'"
+        );
+
+        Assert.Equal("", said);
+    }
+
+    [Theory]
+    [InlineData("etc/drcm", ".auth/authkey.bak")]
+    [InlineData("etc/drcm", ".auth/authkey.next/mine")]
+    [InlineData("var/spool/drcm", "notes")]
+    [InlineData("var/spool/drcm", "audit.db.saved")]
+    [InlineData("var/spool/drcm", "spool.drcm-old/promises")]
+    [InlineData("var/log/drcm", "incident.txt")]
+    [InlineData("var/log/drcm", "old/drcm.log")]
+    public async Task Purge_FileOfTheAdministrator_StaysAndItsDirectoryIsNamed(string directory, string file)
+    {
+        var said = await PurgeAsync($"install -D /dev/null {directory}/{file}", "find etc var -type f");
+
+        Assert.Equal($"{Stays(directory)}{directory}/{file}\n", said);
+    }
+
+    [Fact]
     public async Task Purge_DataThatAreSetAside_StayAndAreNamed()
     {
-        var said = await RunAsync(
-            "packaging/deb/postrm",
-            "purge",
+        var said = await PurgeAsync(
             """
-            mkdir -p var/spool/drcm/{log,'my files'} var/lib/drcm
-            touch var/spool/drcm/{log,'my files'}/a var/lib/drcm/own
-            echo "1 0 share why 2 3 ${dir//\//%2F}%2Fvar%2Fspool%2Fdrcm%2Fmy%20files" >var/spool/drcm/set-aside
+            install -D /dev/null 'var/spool/drcm/copies/my files/a'
+            echo "1 0 share why 2 3 ${dir//\//%2F}%2Fvar%2Fspool%2Fdrcm%2Fcopies%2Fmy%20files" >var/spool/drcm/set-aside
             """,
-            "find var -type f | sort"
+            "find var -type f"
         );
 
         Assert.Equal(
-            $"drcm: these data were set aside, and stay until you delete them:\n{_shell["var/spool/drcm/my files"]}\n"
-                + "var/lib/drcm/own\nvar/spool/drcm/my files/a\n",
+            "drcm: these data were set aside, and stay until you delete them:\n"
+                + $"{_shell["var/spool/drcm/copies/my files"]}\n{Stays("var/spool/drcm")}"
+                + "var/spool/drcm/copies/my files/a\n",
             said
         );
     }
 
+    /// <summary>The file has a name that drcm writes.</summary>
     [Theory]
-    [InlineData("mkdir data; ln -s ../../data var/spool/drcm", "var/spool/drcm")]
-    [InlineData("mkdir var/spool/drcm; echo '[ ${2##*var/} = spool/drcm ]' >mounted", "var/spool/drcm")]
-    [InlineData("mkdir var/log/drcm; echo '[ ${2##*var/} = log/drcm ]' >mounted", "var/log/drcm")]
-    public async Task Purge_DirectoryIsALinkOrADisk_ItsFilesStayAndItIsNamed(string made, string directory)
+    [InlineData("rmdir var/spool/drcm; mkdir data; ln -s ../../data var/spool/drcm", "spool", "postgres/lock")]
+    [InlineData("echo spool/drcm >mounted", "spool", "postgres/lock")]
+    [InlineData("echo spool/drcm/postgres >mounted", "spool", "postgres/lock")]
+    [InlineData("echo spool/drcm/postgres/disk >mounted", "spool", "postgres/disk/lock")]
+    [InlineData("echo log/drcm >mounted", "log", "drcm.log")]
+    [InlineData("echo log/drcm/utils >mounted", "log", "utils/drcm.log")]
+    public async Task Purge_BehindALinkOrOnADisk_FilesStay(string made, string kind, string file)
     {
-        _shell.StandIn("mountpoint", $"[ -e {_shell["mounted"]} ] && . {_shell["mounted"]}");
+        _shell.StandIn("mountpoint", $"grep -sqx \"${{2##*var/}}\" {_shell["mounted"]}");
+        var directory = $"var/{kind}/drcm";
 
-        var said = await RunAsync(
-            "packaging/deb/postrm",
-            "purge",
-            $"mkdir -p var/spool var/log; {made}; touch {directory}/mine",
-            $"ls {directory}"
-        );
+        var said = await PurgeAsync($"{made}; install -D /dev/null {directory}/{file}", $"ls {directory}/{file}");
 
-        Assert.Equal(
-            $"drcm: {_shell[directory]} is a link or a mounted disk, so its files stay until you delete them\nmine\n",
-            said
-        );
-    }
-
-    [Theory]
-    [InlineData("authkey authkey.previous", "")]
-    [InlineData("authkey authkey.sha1 mail", "etc/drcm\netc/drcm/.auth\netc/drcm/.auth/mail\n")]
-    public async Task Purge_Secrets_OnlyTheAuthKeysGo(string files, string left)
-    {
-        var said = await RunAsync(
-            "packaging/deb/postrm",
-            "purge",
-            $"mkdir -p etc/drcm/.auth; (cd etc/drcm/.auth; touch {files})",
-            "find etc -mindepth 1 | sort"
-        );
-
-        Assert.Equal(left, said);
+        Assert.Equal($"{Stays(directory)}{directory}/{file}\n", said);
     }
 
     [Fact]
@@ -133,6 +147,11 @@ public sealed class SiteDataTests : IDisposable
 
     private static string Mounted(string type, string point = "data") =>
         $"mkdir -p data proc/self; echo 9 1 8:1 / $dir/{point} rw - {type} disk rw >proc/self/mountinfo";
+
+    private string Stays(string directory) => $"drcm: {_shell[directory]} has files that stay until you delete them\n";
+
+    private Task<string> PurgeAsync(string before, string after) =>
+        RunAsync("packaging/deb/postrm", "purge", $"mkdir -p etc/drcm/.auth var/{{spool,log}}/drcm\n{before}", after);
 
     private async Task<string> RunAsync(string script, string arguments, string before, string after)
     {

@@ -182,7 +182,7 @@ public sealed class JoinStories
             2,
             """
             mkdir /var/www-shop; touch /var/www-shop/mine /etc/cron.d/jobs1
-            echo old | tee /etc/drcm/cm.cfg /etc/drcm/.auth/{authkey.next,mail} /var/spool/drcm/{promises,notes}
+            echo old | tee /etc/drcm/cm.cfg /etc/drcm/.auth/{authkey.next,authkey.my} /var/spool/drcm/{promises,notes}
             """
         );
         var line = await site.InviteAsync();
@@ -201,7 +201,7 @@ public sealed class JoinStories
             await site.MustAsync(
                 2,
                 """
-                cd /etc/drcm; test ! -e .auth/authkey.next; test -e /var/spool/drcm/notes -a -e .auth/mail || exit
+                cd /etc/drcm; test ! -e .auth/authkey.next; test -e /var/spool/drcm/notes -a -e .auth/authkey.my || exit
                 cat cm.cfg.drcm-old .auth.drcm-old/authkey.next /var/spool/drcm/spool.drcm-old/promises
                 """
             )
