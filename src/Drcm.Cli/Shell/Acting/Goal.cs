@@ -26,7 +26,12 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         // The steps of its forecast are those that it waits for.
         if (request is MaintenanceStartRequest)
             return [];
-        var tokens = before.Slots.ToDictionary(s => s.Slot, s => s.Token);
+        // A start that is under way keeps its token, although the forecast has it as a step.
+        var tokens = before
+            .Slots.Where(s =>
+                s.Phase != SlotPhase.Assigned || forecast.Steps.Any(t => t.Slot == s.Slot && t.Action == StepKind.Stop)
+            )
+            .ToDictionary(s => s.Slot, s => s.Token);
         var named = before.Slots.Where(s => IsNamed(request, s)).ToArray();
         // The forecast expects that what fails goes on failing. Whoever clears the failures has mended their cause.
         if (request is ResourceClearRequest && named.Where(s => s.IsFailing).ToArray() is [_, ..] bad)

@@ -53,8 +53,9 @@ internal sealed class Waiting
         TimeProvider? clock = null
     )
     {
-        var forecast = await client.ForecastAsync(request, cancellationToken);
+        // In this order, no token of the status is newer than the forecast.
         var before = await client.StatusAsync(cancellationToken);
+        var forecast = await client.ForecastAsync(request, cancellationToken);
         return new Waiting(client, Goal.Of(request, forecast, before), clock ?? TimeProvider.System)
         {
             IsClusterStop = request is ClusterStopRequest,

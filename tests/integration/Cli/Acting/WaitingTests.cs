@@ -47,6 +47,18 @@ public sealed partial class WaitingTests
         Assert.Empty(missed);
     }
 
+    [Fact]
+    public async Task Restart_AnotherSlotIsStartingMeanwhile_ItsStartCounts()
+    {
+        await using var served = await ServedSocket.StartAsync();
+        served.Source.Forecast = served.Source.Forecast with { Steps = [Start], EndsMs = 3_600_000 };
+        served.Source.Coming.Enqueue(Showing(Running with { Phase = SlotPhase.Assigned }));
+        var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
+        served.Source.Coming.Enqueue(Showing(Running));
+
+        Assert.Empty(await waiting.MissedAsync(Index, Test));
+    }
+
     /// <summary>The log does not show that a node restarts something because its row has changed.</summary>
     [Fact]
     public async Task RestartInPlace_NodeHasNotReadTheCommand_WaitsForTheNode()
