@@ -39,6 +39,8 @@ internal sealed class ExplanationHandler(NodeLoop loop, IReplicatedLog log, Node
         CancellationToken cancellationToken
     )
     {
+        if (!EventReader.CanReplay(log))
+            return ([], $"{EventReader.WhyNoReplay}; drcm audit --at shows the owners at that time");
         var newest = await loop.AskAsync((core, _) => core.State.Version).WaitAsync(cancellationToken);
         var (state, past) = (ClusterState.Empty, (ClusterState?)null);
         var lines = new List<EventLine>();

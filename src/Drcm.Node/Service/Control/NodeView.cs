@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Drcm.Consensus.Membership;
 using Drcm.Node.History.AuditTool;
 using Drcm.Node.History.Observation;
@@ -120,62 +119,8 @@ internal sealed class NodeView(
     public IAsyncEnumerable<string> ReportAsync(ImmutableArray<string> words, CancellationToken cancellationToken) =>
         reports.ReadAsync([.. words], cancellationToken);
 
-    /// <summary>Reads events from memory if they are still there, otherwise by replaying the log from its newest
-    /// snapshot.</summary>
-    public async IAsyncEnumerable<EventLine> EventsAsync(
-        long afterIndex,
-        bool follow,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        var after = new LogIndex(afterIndex);
-        while (true)
-        {
-            // Checked in each round: the projection may jump ahead by a snapshot, or be faster than a slow reader.
-            if (history.DroppedUpTo is var dropped && after < dropped)
-            {
-                await foreach (var line in ReplayAsync(after, dropped, cancellationToken))
-                    yield return line;
-                after = dropped;
-            }
-            var (entries, more) = history.After(after);
-            if (after < history.DroppedUpTo)
-                continue;
-            foreach (var entry in entries)
-            {
-                foreach (var line in entry.Lines)
-                    yield return line;
-                after = entry.Index;
-            }
-            if (entries.IsEmpty && !follow)
-                yield break;
-            if (entries.IsEmpty)
-                await more.WaitAsync(cancellationToken);
-        }
-    }
-
-    private async IAsyncEnumerable<EventLine> ReplayAsync(
-        LogIndex after,
-        LogIndex upTo,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        var state = ClusterState.Empty;
-        await foreach (var entry in log.ReadCommittedAsync(0, cancellationToken))
-        {
-            var index = new LogIndex(entry.Index);
-            (state, var applied) = AppliedEntry.Take(state, entry);
-            if (index > after)
-            {
-                if (applied is null && HistoryGaps.Exists(after, state))
-                    yield return EventLines.Gap(after, index < upTo ? index : upTo, new Term(entry.Term), state);
-                foreach (var line in applied?.Lines ?? [])
-                    yield return line;
-            }
-            if (index >= upTo)
-                yield break;
-        }
-    }
+    public IAsyncEnumerable<EventLine> EventsAsync(long afterIndex, bool follow, CancellationToken cancellationToken) =>
+        new EventReader(history, log).ReadAsync(afterIndex, follow, cancellationToken);
 
     private ImmutableSortedDictionary<NodeId, FenceTries> ReportedFencing(ClusterState state, DateTimeOffset now) =>
         FenceLine.Reported(

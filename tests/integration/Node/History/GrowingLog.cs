@@ -13,7 +13,7 @@ internal sealed class GrowingLog : IReplicatedLog
 
     public Leadership Leadership => default;
 
-    public LogRole Role => LogRole.Voter;
+    public LogRole Role { get; init; } = LogRole.Voter;
 
     public IReadOnlyList<LogMember> Members => [];
 
