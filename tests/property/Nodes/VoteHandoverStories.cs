@@ -27,6 +27,9 @@ public sealed class VoteHandoverStories
     public static MatrixTheoryData<string, string, string> Orders =>
         new([Witnessed, Plain], ["n1", "n2"], ["n2", "n3"]);
 
+    public static MatrixTheoryData<string, string, bool> Returns =>
+        new([Witnessed, Plain], ["n2", "n3"], [false, true]);
+
     [Theory]
     [MemberData(nameof(Orders))]
     public void Patch_NoFault_TheRemainingNodeKeepsItsAddressAndAllVoteAgain(string shape, string leader, string first)
@@ -95,53 +98,80 @@ public sealed class VoteHandoverStories
 
     /// <summary>n3 was cut off before it went off. So it has expired n1, and still has that promise when
     /// it returns without a vote.</summary>
-    [Theory]
-    [InlineData(Witnessed)]
-    [InlineData(Plain)]
-    public void Patch_TheThirdWasCutOffAndThePatchedNodeIsActivatedWhileOff_TheThirdVotesAgain(string shape)
+    [Fact]
+    public void Patch_TheThirdWasCutOff_ItCanTakeTheOnlyVoteOver()
     {
-        var world = WithoutThird(shape, "n1", wasCutOff: true);
+        var world = WithoutThird(Plain, "n1", wasCutOff: true);
         Submit(world, Standby);
         Until(world, () => MayReboot(world));
         Lose(world, N2);
-        world.Hosts[N3].Return();
+        Return(world, N3);
 
-        Submit(world, new Activate(N2));
+        Submit(world, Standby with { Node = N1 });
 
-        Until(world, () => world.Truth.Voters.Contains(N3));
-        Assert.False(world.RunUntil(() => !Serves(world), Reboot), ClusterStories.Failure(world));
+        Until(world, () => MayReboot(world, N1));
+        Assert.Equal([N3], world.Truth.Voters);
     }
 
+    /// <summary>Whichever of the two returns, and whatever an operator has told it, it fails without harm.</summary>
     [Theory]
-    [InlineData(Witnessed)]
-    [InlineData(Plain)]
-    public void Patch_TheThirdReturnsAndFailsAgain_TheRemainingNodeKeepsItsAddress(string shape)
+    [MemberData(nameof(Returns))]
+    public void Patch_OneReturnsAndFailsAgain_TheRemainingNodeKeepsItsAddress(
+        string shape,
+        string name,
+        bool thirdStandsBy
+    )
     {
-        var world = WithoutThird(shape, "n1");
+        var (world, node) = (WithoutThird(shape, "n1"), new NodeId(name));
+        if (thirdStandsBy)
+        {
+            Submit(world, new SetStandby(N3));
+            Until(world, () => world.Truth.Nodes[N3].Standby == StandbyKind.Operator);
+        }
         Submit(world, Standby);
         Until(world, () => MayReboot(world));
         Lose(world, N2);
 
-        world.Hosts[N3].Return();
-        Until(world, () => world.Truth.Nodes[N3].Status == NodeStatus.Up);
+        Return(world, node);
+        Submit(world, new Activate(node));
         world.RunFor(Reboot);
-        world.Hosts[N3].Lose();
+        world.Hosts[node].Lose();
 
         Assert.False(world.RunUntil(() => !Serves(world), Reboot * 2), ClusterStories.Failure(world));
     }
 
-    [Fact]
-    public void Patch_TheThirdIsOffOnStandby_TheActivatedNodeVotesAgain()
+    /// <summary>Each step of the second handover is interrupted by a crash of one of the two nodes.</summary>
+    [Theory]
+    [InlineData(Witnessed)]
+    [InlineData(Plain)]
+    public void Patch_ThenTheOnlyVoter_TheActivatedNodeTakesItsVoteOver(string shape)
     {
-        var world = WithoutThird(Plain, "n1");
-        Submit(world, new SetStandby(N3));
-        Until(world, () => world.Truth.Nodes[N3].Standby == StandbyKind.Operator);
-        Submit(world, Standby);
-        Until(world, () => MayReboot(world));
+        var (runs, isDone) = (0, false);
+        for (var step = 1; !isDone; step++)
+        {
+            foreach (var victim in new[] { N1, N2 })
+            {
+                var world = WithoutThird(shape, "n1");
+                Submit(world, Standby);
+                Until(world, () => MayReboot(world));
+                Submit(world, new Activate(N2));
+                Until(world, () => world.Truth.Nodes[N2].Standby == StandbyKind.None);
 
-        Submit(world, new Activate(N2));
+                Submit(world, Standby with { Node = N1 });
 
-        Until(world, () => world.Truth.Voters.Contains(N2));
+                var (seen, left) = (StepOf(world), step);
+                Until(world, () => (isDone = MayReboot(world, N1)) || (seen != (seen = StepOf(world)) && --left == 0));
+                Assert.True(!isDone || (world.Truth.Voters is [var only] && only == N2), ClusterStories.Failure(world));
+                world.Hosts[victim].Lose();
+                world.RunFor(Reboot);
+                world.Hosts[victim].Return();
+                world.Hosts[N3].Return();
+                Until(world, () => IsWholeWhenActivated(world));
+                Assert.Equal("", world.Violation);
+                runs++;
+            }
+        }
+        Assert.True(runs >= 2 * 6, $"only {runs} crashes");
     }
 
     [Fact]
@@ -233,7 +263,7 @@ public sealed class VoteHandoverStories
     }
 
     /// <summary>Follows the manual.</summary>
-    /// <param name="first">Of n2 and n3, the one that returns first. n3 then waits for n2 with its vote.</param>
+    /// <param name="first">Of n2 and n3, the one that returns first. Its vote waits for the other one.</param>
     /// <returns>False: it was interrupted, or a step did not end.</returns>
     private static bool Patch(World world, NodeId first, Func<bool> isInterrupted)
     {
@@ -243,17 +273,17 @@ public sealed class VoteHandoverStories
         world.Hosts[N2].Lose();
         var booted = world.Now + Reboot;
         return Reaches(() => world.Now > booted)
-            && Returns(first)
-            && Returns(first == N2 ? N3 : N2)
+            && ComesBack(first)
+            && ComesBack(first == N2 ? N3 : N2)
             && Reaches(() => IsWhole(world));
 
-        bool Returns(NodeId node)
+        bool ComesBack(NodeId node)
         {
             world.Hosts[node].Return();
             if (!Reaches(() => world.Truth.Nodes[node].Status == NodeStatus.Up))
                 return false;
             world.Log.Ask(new Activate(node));
-            return (node == N3 && node == first) || Reaches(() => world.Truth.Voters.Contains(node));
+            return node == first || Reaches(() => world.Truth.Voters.Contains(node));
         }
 
         bool Reaches(Func<bool> goal)
@@ -297,17 +327,17 @@ public sealed class VoteHandoverStories
         }
     }
 
-    private static bool Heals(World world) => Watch(world, Soon, () =>
+    private static bool Heals(World world) => Watch(world, Soon, () => IsWholeWhenActivated(world));
+
+    private static bool IsWholeWhenActivated(World world)
+    {
+        if (world.Log.Leader is not null)
         {
-            if (world.Log.Leader is not null)
-            {
-                foreach (
-                    var node in world.Truth.Nodes.Values.Where(n => n.Standby != StandbyKind.None || n.DelaysFailback)
-                )
-                    world.Log.Ask(new Activate(node.Id));
-            }
-            return IsWhole(world);
-        });
+            foreach (var node in world.Truth.Nodes.Values.Where(n => n.Standby != StandbyKind.None || n.DelaysFailback))
+                world.Log.Ask(new Activate(node.Id));
+        }
+        return IsWhole(world);
+    }
 
     private static bool IsWhole(World world) =>
         world.Truth.Voters.Count == 3
@@ -317,9 +347,11 @@ public sealed class VoteHandoverStories
 
     /// <summary>As <c>--wait</c>: only the standby itself speaks against another one, and nothing is left to move.
     /// </summary>
-    private static bool MayReboot(World world) =>
-        Decider.Decide(world.Truth, new SetStandby(N2)).Refusals is [{ Code: not RefusalCode.NotYet }, ..]
-        && world.Truth.Slots.Values.All(slot => slot.Owner != N2 || slot.HeldIdentity == "");
+    private static bool MayReboot(World world, NodeId node) =>
+        Decider.Decide(world.Truth, new SetStandby(node)).Refusals is [{ Code: not RefusalCode.NotYet }, ..]
+        && world.Truth.Slots.Values.All(slot => slot.Owner != node || slot.HeldIdentity == "");
+
+    private static bool MayReboot(World world) => MayReboot(world, N2);
 
     private static bool Serves(World world) => world.Hosts[N1].Runs(new ResourceId(ResourceKind.Ip, "ip1"));
 
@@ -362,6 +394,12 @@ public sealed class VoteHandoverStories
             nodes.All(node => world.Truth.Nodes[node].Status == NodeStatus.Down)
             && world.Truth.Slots.Values.All(slot => slot.Phase != SlotPhase.Assigned)
         );
+    }
+
+    private static void Return(World world, NodeId node)
+    {
+        world.Hosts[node].Return();
+        Until(world, () => world.Truth.Nodes[node].Status == NodeStatus.Up);
     }
 
     private static void Cut(World world, NodeId node)

@@ -49,8 +49,9 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
         var cause = away.Length > 0 ? $", because {Words.List(away)}" : "";
         var remedy = away.Length > 0 ? "bring a voter back first" : "add a witness first";
         var further =
-            MayHandOver(nodes) ? $", or let {Words.List(left)} continue without the others: add {Option}"
-            : command.HandsOverVotes && !left.IsEmpty && left.All(IsWitness) ? ". A witness never votes alone"
+            MayHandOver(nodes) ? $", or let {Words.List(Heirs(nodes))} continue without the others: add {Option}"
+            : command.HandsOverVotes && Heirs(nodes) is [_, ..] heirs && heirs.All(IsWitness)
+                ? ". A witness never votes alone"
             : command.HandsOverVotes && state.Level < FeatureLevel.Sixth
                 ? $". {Option} needs a newer release on every node"
             : "";
@@ -83,6 +84,15 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
     /// <summary>The voters that stay while these nodes reboot.</summary>
     public ImmutableSortedSet<NodeId> Remaining(ImmutableArray<NodeId> nodes) =>
         [.. state.Voters.Except(nodes).Where(n => IsPresent(n) && state.Nodes[n].Handover == VoteHandover.None)];
+
+    /// <summary>The nodes that would have the votes after a handover: the remaining voters, or the active nodes that
+    /// have left their votes with the only voter.</summary>
+    public ImmutableSortedSet<NodeId> Heirs(ImmutableArray<NodeId> nodes) =>
+        state.Voters is [var only]
+        && nodes.Contains(only)
+        && state.Nodes.Values.Any(n => n.Handover != VoteHandover.None)
+            ? [.. Configured.Except(nodes).Where(n => IsPresent(n) && state.Nodes[n].Standby != StandbyKind.Operator)]
+            : Remaining(nodes);
 
     /// <summary>One node of a pair continues alone after the shutdown of the other (T4).</summary>
     public bool KeepsQuorum(ImmutableSortedSet<NodeId> voters, ImmutableArray<NodeId> nodes) =>
@@ -140,10 +150,13 @@ internal sealed class Reboots(ClusterState state, ImmutableSortedDictionary<Node
     private bool MayHandOver(ImmutableArray<NodeId> nodes) =>
         state.Level >= FeatureLevel.Sixth
         && !Pairs.IsWanted(state)
-        && !Remaining(nodes).Intersect(Configured).All(IsWitness);
+        && !Heirs(nodes).Intersect(Configured).All(IsWitness);
 
     private string WhyNoVote(NodeId id) =>
-        state.Nodes[id] is { Handover: not VoteHandover.None, Standby: StandbyKind.Operator }
-            ? "has no vote while it stands by"
-            : "does not vote yet";
+        state.Nodes[id] switch
+        {
+            { Handover: VoteHandover.None } => "does not vote yet",
+            { Standby: StandbyKind.Operator } => "has no vote while it stands by",
+            _ => "has no vote without a third voter",
+        };
 }

@@ -18,7 +18,7 @@ internal static class VoteHandovers
         var leavers = command.HandsOverVotes ? reboots.Leavers(nodes) : [];
         if (leavers.All(n => plan.State.Nodes[n].Handover != VoteHandover.None))
             return false;
-        var left = reboots.Remaining(nodes);
+        var left = reboots.Heirs(nodes);
         var names = Words.List(left);
         foreach (var node in leavers.Where(n => plan.State.Nodes[n].Handover == VoteHandover.None))
         {
@@ -58,13 +58,6 @@ internal static class VoteHandovers
         bool Counts(NodeId id) => members.Contains(id) || plan.State.Voters.Contains(id);
     }
 
-    /// <summary>The vote of a node that an operator activates waits for no other node.</summary>
-    public static void AtActivation(Plan plan, NodeState node)
-    {
-        if (node.Handover == VoteHandover.Done)
-            plan.Emit(new VoteHandoverChanged(node.Id, VoteHandover.None), $"{node.Id} is active: it may vote again");
-    }
-
     /// <summary>The nodes that are to vote now. Those that are away leave first: until then, a majority needs the
     /// others. The votes never stay with witnesses alone, whatever has happened since the order.</summary>
     public static ImmutableSortedSet<NodeId> Wanted(ClusterState state, LeaderView view)
@@ -101,8 +94,7 @@ internal static class VoteHandovers
             ? $"{id} still hands its resources over"
             : null;
 
-    /// <summary>A node on standby may reboot again, so it gets no vote that the quorum would need. While it is off, no
-    /// other node becomes the second voter: that one has just been away, and two voters survive no failure.</summary>
+    /// <summary>A node on standby may reboot again, so it gets no vote that the quorum would need.</summary>
     private static bool IsBack(ClusterState state, LeaderView view, NodeState node)
     {
         var reboots = new Reboots(state, view.Reports);
@@ -110,9 +102,6 @@ internal static class VoteHandovers
             return false;
         return node.Standby == StandbyKind.Operator
             ? new[] { state.Voters, view.LogMembers! }.All(set => reboots.KeepsQuorum(set.Add(node.Id), [node.Id]))
-            : state.Voters.Count > 1 || !state.Nodes.Values.Any(IsBeingPatched);
-
-        bool IsBeingPatched(NodeState other) =>
-            other is { Standby: StandbyKind.Operator, Handover: not VoteHandover.None } && !reboots.IsPresent(other.Id);
+            : !VoterChanges.WaitsForThird(state, node.Id, reboots.IsPresent);
     }
 }

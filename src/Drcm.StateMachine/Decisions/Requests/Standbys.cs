@@ -167,7 +167,6 @@ internal static class Standbys
             case StandbyKind.Operator:
                 var again = Sentences.Unless(plan.State, node.Id, "it may run resources again");
                 plan.EmitAndAnswer(new NodeActivated(node.Id), $"an operator activated {node.Id}: {again}");
-                VoteHandovers.AtActivation(plan, node);
                 if (node.DelaysFailback)
                     AllowFailback(plan, node.Id);
                 break;

@@ -73,7 +73,7 @@ internal static class VoterChanges
             : null;
     }
 
-    /// <summary>Whether the node is to become the second voter, after a solo generation or a handover.</summary>
+    /// <summary>Whether the node is about to become the second voter, after a solo generation or a handover.</summary>
     public static bool IsSecondToCome(ClusterState state, NodeId node) =>
         !state.Voters.Contains(node)
         && (
@@ -81,8 +81,22 @@ internal static class VoterChanges
             || (
                 state is { Level: >= FeatureLevel.Sixth, Voters.Count: 1 }
                 && Topology.Of(state.Definition!).WantedVoters.Contains(node)
+                && !WaitsForThird(state, node, third => state.Nodes[third].Status == NodeStatus.Up)
             )
         );
+
+    /// <summary>Two voters survive no failure that one does not, and either of them may fail. So a vote that was handed
+    /// over to the only voter returns together with a third, or when that voter hands its own vote over.</summary>
+    public static bool WaitsForThird(ClusterState state, NodeId node, Func<NodeId, bool> isPresent) =>
+        state.Voters is [var only]
+        && state.Nodes[node].Handover != VoteHandover.None
+        && Topology.Of(state.Definition!) is var topology
+        && (
+            state.Nodes.GetValueOrDefault(only)?.Handover == VoteHandover.None
+            || topology.Nodes.GetValueOrDefault(node)?.IsWitness == true
+        )
+        && topology.WantedVoters.Except([only, node]) is { IsEmpty: false } thirds
+        && !thirds.Any(isPresent);
 
     /// <summary>A node that is up and has not reported what a change waits for; null: every node has.</summary>
     public static NodeId? Unread(ClusterState state, ImmutableArray<NodeId> reportedBy) =>

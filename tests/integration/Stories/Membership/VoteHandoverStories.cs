@@ -37,7 +37,7 @@ public sealed class VoteHandoverStories : IDisposable
             _cluster.Start(patched, Text);
             await _cluster.UntilAsync(other, "it is back", s => s.Nodes[patched - 1].Status == NodeStatus.Up, Test);
             await DoneAsync(other, "node", "activate", $"n{patched}");
-            await _cluster.UntilAtHomeAsync(patched, [1, 2], Test);
+            await _cluster.UntilAtHomeAsync(patched, [other], Test);
         }
         _cluster.Start(3, Text);
 

@@ -293,7 +293,7 @@ internal static class ClusterFindings
                 "votes-handed-over",
                 names,
                 sentence,
-                "the votes return when these nodes are up and no longer stand by"
+                "the votes return when all these nodes are up and no longer stand by"
             ),
         ];
     }
