@@ -69,7 +69,8 @@ internal sealed class HostEye : IDisposable
                 // Files survive a loss of power, but the jobs of a crontab run only while the host is on.
                 SightKind.CrontabFile => isOn && File.Exists(_places[s]),
                 SightKind.Crontab => isOn && File.Exists(_places[s]) && (hasLease ??= LeaseRest() > TimeSpan.Zero),
-                SightKind.Program => locks.IsLocked(_places[s]),
+                SightKind.Program => locks.IsLocked(_places[s])
+                    || (seen[s] && LockTable.IsStillLocked(Path.Combine(_host.SharedDirectory, _sights[s].Value))),
                 SightKind.Mount => mounts.IndexOf(_mounts[s]) >= 0,
             };
         }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Chaos.Observation;
 
@@ -27,6 +28,14 @@ internal sealed partial class LockTable : IDisposable
     /// <param name="number">See <see cref="NumberOf"/>.</param>
     public bool IsLocked(string number) => _text.Contains(number, StringComparison.Ordinal);
 
+    /// <summary>Asks the file itself. The kernel returns the table page by page, and skips a line if another lock ends
+    /// in between. This is only for a lock that seems to have ended, because it holds the file for a moment.</summary>
+    public static bool IsStillLocked(string path)
+    {
+        using var file = new SafeFileHandle(Open(path, CloseOnExec), ownsHandle: true);
+        return !file.IsInvalid && Flock(file, SharedAtOnce) != 0;
+    }
+
     /// <summary>A file's device and inode as the table writes them. Each new tmpfs has the same small inodes. The
     /// device is that of the mount, because btrfs gives its files another one.</summary>
     public static string NumberOf(string path)
@@ -42,6 +51,10 @@ internal sealed partial class LockTable : IDisposable
 
     public void Dispose() => _table.Dispose();
 
+    private const int CloseOnExec = 0x80000;
+
+    /// <summary>LOCK_SH and LOCK_NB.</summary>
+    private const int SharedAtOnce = 1 | 4;
     private const int AtCurrent = -100;
     private const uint InodeWanted = 0x100;
     private const uint MountWanted = 0x1000;
@@ -51,6 +64,12 @@ internal sealed partial class LockTable : IDisposable
 
     /// <summary>stx_mnt_id of struct statx.</summary>
     private const int MountAt = 144;
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "flock")]
+    private static partial int Flock(SafeFileHandle file, int operation);
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Stat(int directory, string path, int flags, uint mask, [Out] byte[] buffer);
