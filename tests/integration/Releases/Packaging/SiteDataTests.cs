@@ -22,7 +22,7 @@ public sealed class SiteDataTests : IDisposable
         var said = await PurgeAsync(
             $$"""
             touch {{string.Join(' ', keys)}} etc/drcm/cm.cfg var/log/drcm/{drcm.log,service_resource.log.2,drcmd.out}
-            cd var/spool/drcm; mkdir {{string.Join(' ', NewHost.SpoolNames)}} raft-2-n1-17
+            cd var/spool/drcm; mkdir {{string.Join(' ', NewHost.SpoolNames)}} raft-2-n1-1799569382564
             touch raft/vote pauses.drcm-tmp set-aside audit.db{,.damaged}{,-wal,-shm}; cd $dir
             """,
             "find etc var -name '*drcm*'"
@@ -34,10 +34,10 @@ public sealed class SiteDataTests : IDisposable
     [Theory]
     [InlineData("etc/drcm", ".auth/authkey.bak")]
     [InlineData("etc/drcm", ".auth/authkey.next/mine")]
-    [InlineData("var/spool/drcm", "notes")]
+    [InlineData("var/spool/drcm", "raft-2026-12-24/vote")]
     [InlineData("var/spool/drcm", "audit.db.saved")]
     [InlineData("var/spool/drcm", "spool.drcm-old/promises")]
-    [InlineData("var/log/drcm", "incident.txt")]
+    [InlineData("var/log/drcm", "drcm.log.2025-incident.txt")]
     [InlineData("var/log/drcm", "old/drcm.log")]
     public async Task Purge_FileOfTheAdministrator_StaysAndItsDirectoryIsNamed(string directory, string file)
     {
