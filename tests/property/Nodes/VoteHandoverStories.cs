@@ -22,6 +22,7 @@ public sealed class VoteHandoverStories
     private static readonly NodeId N1 = new("n1");
     private static readonly NodeId N2 = new("n2");
     private static readonly NodeId N3 = new("n3");
+    private static readonly ResourceId Address = new(ResourceKind.Ip, "ip1");
     private static readonly SetStandby Standby = new(N2) { HandsOverVotes = true };
 
     public static MatrixTheoryData<string, string, string> Orders =>
@@ -109,6 +110,10 @@ public sealed class VoteHandoverStories
 
         Submit(world, Standby with { Node = N1 });
 
+        // The election would interrupt a move that began earlier.
+        Until(world, () => world.Truth.Voters.Count == 2);
+        Assert.Equal(SlotPhase.Started, world.Truth.Slots.Values.Single(s => s.Id.Resource == Address).Phase);
+        Assert.True(Serves(world));
         Until(world, () => MayReboot(world, N1));
         Assert.Equal([N3], world.Truth.Voters);
     }
@@ -353,7 +358,7 @@ public sealed class VoteHandoverStories
 
     private static bool MayReboot(World world) => MayReboot(world, N2);
 
-    private static bool Serves(World world) => world.Hosts[N1].Runs(new ResourceId(ResourceKind.Ip, "ip1"));
+    private static bool Serves(World world) => world.Hosts[N1].Runs(Address);
 
     private static (LogIndex, int, NodeId?) StepOf(World world) =>
         (

@@ -34,11 +34,17 @@ internal static class Membership
         return (null, waiting.ToImmutable());
     }
 
-    /// <summary>The leader resigns now. An election follows, during which nothing can start.</summary>
+    /// <summary>The leader resigns now, or as soon as another node votes. An election follows, during which nothing can
+    /// start.</summary>
     public static bool IsLeaderLeaving(ClusterState state, LeaderView view) =>
         view.LogMembers is not null
-        && (VoteHandovers.ResignsFirst(state, view) || !VoteHandovers.Wanted(state, view).Contains(view.Self))
-        && Next(state, view).Step is { Kind: MembershipStepKind.GiveUpLeadership };
+        && (
+            VoteHandovers.AwaitsHeir(state, view)
+            || (
+                (VoteHandovers.ResignsFirst(state, view) || !VoteHandovers.Wanted(state, view).Contains(view.Self))
+                && Next(state, view).Step is { Kind: MembershipStepKind.GiveUpLeadership }
+            )
+        );
 
     /// <summary>Nodes that are up and have applied the log up to an index. The event in the log names them as
     /// evidence.</summary>

@@ -83,6 +83,13 @@ internal static class VoteHandovers
         && new Reboots(state, view.Reports) is var reboots
         && reboots.Remaining([view.Self]).Any(n => !reboots.IsWitness(n) && view.LogMembers!.Contains(n));
 
+    /// <summary>The only voter hands its vote over, and the node that takes it does not vote yet.</summary>
+    public static bool AwaitsHeir(ClusterState state, LeaderView view) =>
+        state.Voters is [var only]
+        && state.Nodes.GetValueOrDefault(only)?.Handover == VoteHandover.Ordered
+        && new Reboots(state, view.Reports) is var reboots
+        && !reboots.Heirs([only]).All(reboots.IsWitness);
+
     /// <summary>A node that leaves the log gets no entries for a moment, which would interrupt a move.</summary>
     public static string? WhyStillReading(ClusterState state, LeaderView view, NodeId id) =>
         state.Nodes.GetValueOrDefault(id)?.Handover == VoteHandover.Ordered
