@@ -5,6 +5,7 @@ internal sealed class StoredPromises(PromiseTable stored)
 {
     private PromiseTable? _inFlight;
     private long _writeId;
+    private bool _forgets;
 
     /// <summary>Promises that are on disk, so that they count.</summary>
     public PromiseTable Stored { get; private set; } = stored;
@@ -78,12 +79,20 @@ internal sealed class StoredPromises(PromiseTable stored)
     }
 
     /// <summary>Makes no promises until <see cref="Enter"/> or <see cref="Resume"/>.</summary>
+    /// <param name="forgets">The generation begins without the present promises.</param>
     /// <returns>Content that the promise file needs before the generation counts.</returns>
-    public PromiseTable Suspend(Generation next)
+    public PromiseTable Suspend(Generation next, bool forgets)
     {
-        IsSuspended = true;
-        return Wanted with { Generation = next };
+        (IsSuspended, _forgets) = (true, forgets);
+        return forgets ? StepDown(next) : Wanted with { Generation = next };
     }
+
+    /// <summary>Whether a promise is about a later entry. A node without a vote stores no entries, so its state may be
+    /// older than its promises after a restart.</summary>
+    public bool AreNewerThan(LogIndex index) =>
+        Wanted.VotersAt > index
+        || Wanted.TimingAt > index
+        || Wanted.Promises.Values.Any(promise => promise.EpochFloor > index || promise.ExpiredInRound > index);
 
     /// <summary>The generation could not be started, so the present one continues.</summary>
     public void Resume() => IsSuspended = false;
@@ -102,6 +111,6 @@ internal sealed class StoredPromises(PromiseTable stored)
     {
         IsSuspended = false;
         Stored = table;
-        Wanted = Wanted with { Generation = table.Generation };
+        Wanted = _forgets ? table : Wanted with { Generation = table.Generation };
     }
 }

@@ -44,12 +44,22 @@ public sealed class VoteHandoverStories : IDisposable
         await _cluster.UntilAtHomeAsync(3, [1, 2, 3], Test);
     }
 
+    /// <summary>n2 has been up in between, so its promises are newer than the log that it has kept.</summary>
     [Fact]
-    public async Task Recover_TheOnlyVoterIsLostDuringTheReboot_ThePatchedNodeContinues()
+    public async Task Recover_TheOnlyVoterIsLostDuringAReboot_ThePatchedNodeContinues()
     {
         await LoseWitnessAsync();
         await HandOverAsync(2);
+        await _cluster.UntilAsync(1, "n2 is down", s => s.Nodes[1].Status == NodeStatus.Down, Test);
+        _cluster.Start(2, Text);
+        await _cluster.UntilAsync(
+            2,
+            "n2 has a lease",
+            s => s.Nodes is [_, { Status: NodeStatus.Up }, _] && s.Cluster.LeaseRemainingMs > 0,
+            Test
+        );
         _cluster.Kill(1);
+        _cluster.Kill(2);
         _cluster.Start(2, Text);
         await Wait.UntilAsync(
             "n2 may recover the cluster",
