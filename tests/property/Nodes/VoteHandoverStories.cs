@@ -268,7 +268,7 @@ public sealed class VoteHandoverStories
     }
 
     /// <summary>Follows the manual.</summary>
-    /// <param name="first">Of n2 and n3, the one that returns first. Its vote waits for the other one.</param>
+    /// <param name="first">The node that returns first, n2 or n3. Its vote waits for the other node.</param>
     /// <returns>False: it was interrupted, or a step did not end.</returns>
     private static bool Patch(World world, NodeId first, Func<bool> isInterrupted)
     {
