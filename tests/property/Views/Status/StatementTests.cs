@@ -42,6 +42,7 @@ public sealed class StatementTests
     [InlineData(10, true, false)]
     [InlineData(12, true, false)]
     [InlineData(7300084, true, false)] // Most hosts reboot, and the new leader's first entry takes longer than D.
+    [InlineData(4070905, true, false)] // A crontab moves 10 ms before the address that it avoids.
     [InlineData(2, true, true)]
     [InlineData(13, true, true)]
     [InlineData(53, true, true)]

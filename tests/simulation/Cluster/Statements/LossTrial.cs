@@ -2,6 +2,7 @@ using Drcm.Simulation.Cluster.Drbd;
 using Drcm.Simulation.Cluster.Hosts;
 using Drcm.Simulation.Cluster.Postgres;
 using Drcm.StateMachine;
+using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.State.Rules;
 using Drcm.StateMachine.Views.Forecasts;
@@ -46,7 +47,7 @@ internal static class LossTrial
                 CompareSuccessors(checks, status, only.Value);
         }
         foreach (var (status, forecast) in forecasts)
-            CompareForecast(world, status, forecast);
+            CompareForecast(world, status, forecast, lost.Length);
         foreach (var (status, id) in promised)
             checks.Expect(checks.Facts.IsServed(id), "takes it", status, $"{id} runs nowhere without {lost[0]}");
     }
@@ -99,9 +100,9 @@ internal static class LossTrial
     }
 
     /// <summary>Which replica has the newest rows is chance, so a database may run on another one. The same
-    /// holds for the current copies of a directory. Without a quorum, a primary runs as long as its replicas
-    /// confirm.</summary>
-    private static void CompareForecast(World world, ClusterStatus status, ForecastResult forecast)
+    /// holds for the current copies of a directory, and for what avoids a resource: either of two lost nodes may be
+    /// declared down first. Without a quorum, a primary runs as long as its replicas confirm.</summary>
+    private static void CompareForecast(World world, ClusterStatus status, ForecastResult forecast, int lost)
     {
         var checks = world.Statements!;
         // A forecast assumes that stops succeed. In a maintenance, nothing repairs one that has failed.
@@ -124,10 +125,12 @@ internal static class LossTrial
             // A node that has given up keeps what is not exclusive, and nobody counts on that.
             if (isDown && status.Nodes.Any(n => n.Status == NodeStatus.Down && checks.Facts.Serves(new(n.Name), id)))
                 continue;
+            var isChance =
+                !status.Databases.IsEmpty
+                || status.DirectoryCopies.Count(copy => !copy.IsBehind) > 2
+                || (lost > 1 && Topology.Of(world.Truth.Definition!).Apart.ContainsKey(slot));
             var isTrue =
-                isDown || !status.Databases.IsEmpty || status.DirectoryCopies.Count(copy => !copy.IsBehind) > 2
-                    ? checks.Facts.IsServed(id) != isDown
-                    : checks.Facts.Serves(after!.Value, id);
+                isDown || isChance ? checks.Facts.IsServed(id) != isDown : checks.Facts.Serves(after!.Value, id);
             checks.Expect(isTrue, "forecast", status, isDown ? $"{slot} runs" : $"{slot} does not run on {after}");
         }
     }
