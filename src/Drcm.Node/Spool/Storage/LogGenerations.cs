@@ -74,8 +74,13 @@ internal static class LogGenerations
     private static long NumberOf(string word) =>
         long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    /// <summary>Excludes <c>raft.removed</c>, the log of a member that was removed.</summary>
+    /// <summary>Excludes <c>raft.removed</c>, the log of a member that was removed, and copies such as
+    /// <c>raft-backup</c>.</summary>
     private static bool IsLog(string name) =>
         name == LogGeneration.FirstDirectory
-        || name.StartsWith(LogGeneration.FirstDirectory + "-", StringComparison.Ordinal);
+        || (
+            name.Split('-') is [LogGeneration.FirstDirectory, var number, _, .., var run]
+            && NumberOf(number) > 0
+            && NumberOf(run) > 0
+        );
 }

@@ -96,8 +96,9 @@ public sealed class GenerationFileTests : IDisposable
     {
         _file.Write(PromiseTable.Empty with { Generation = Second });
         var present = LogGenerations.Of(Second);
-        Directory.CreateDirectory(Path.Combine(_spool.Root, present.Directory));
-        Directory.CreateDirectory(Path.Combine(_spool.Root, "raft.removed"));
+        string[] kept = [present.Directory, "raft.removed", "raft-backup", "raft-1-n2-1.copy", "raft-copy-of-1"];
+        foreach (var name in kept)
+            Directory.CreateDirectory(Path.Combine(_spool.Root, name));
         string[] others = ["raft", .. Enumerable.Range(1, 5).Select(n => $"raft-1-n2-{n}")];
         foreach (var (name, age) in others.Select((n, i) => (n, i)))
             Directory.SetLastWriteTimeUtc(
@@ -109,7 +110,6 @@ public sealed class GenerationFileTests : IDisposable
             ["raft-1-n2-5", "raft-1-n2-4", "raft-1-n2-3", "raft-1-n2-2"],
             LogGenerations.SetAside(_spool.Root, present)
         );
-        Assert.True(Directory.Exists(Path.Combine(_spool.Root, present.Directory)));
-        Assert.True(Directory.Exists(Path.Combine(_spool.Root, "raft.removed")));
+        Assert.All(kept, name => Assert.True(Directory.Exists(Path.Combine(_spool.Root, name))));
     }
 }
