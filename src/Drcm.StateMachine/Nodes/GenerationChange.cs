@@ -33,7 +33,7 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
         var generation = new Generation(lease.View.Generation.Number + 1, options.Self, options.Incarnation);
         _recovery = recovery;
         effects.Note($"{why}: generation {generation} begins");
-        // The recovered log gives the indexes of lost entries to new ones.
+        // The recovered state lacks the entries that such promises are about.
         var forgets = recovery is not null && lease.View.Promises.AreNewerThan(lease.View.State.Version);
         _beginning = lease.View.Promises.Suspend(generation, forgets);
         effects.BeginGeneration(_beginning, state => first(state, generation));

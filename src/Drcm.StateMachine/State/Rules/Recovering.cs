@@ -5,12 +5,16 @@ namespace Drcm.StateMachine.State.Rules;
 /// <summary>Builds the first state of a recovered cluster, and knows the spools that this cluster refuses.</summary>
 internal static class Recovering
 {
+    /// <summary>Indexes left to the lost log, which may be longer than this node's. Fencing tokens, copies of
+    /// directories and the history still know its indexes, so the new log must not use them again.</summary>
+    private const long LostEntriesMax = 1_000_000;
+
     /// <summary>Keeps the state in the log of <paramref name="generation"/>'s owner, except for the lost hosts: they
     /// are down, own nothing and do not vote. At first, the owner is the only voter. The remaining nodes become voters
     /// one by one (O11).</summary>
     public static ClusterState Begin(ClusterState state, Generation generation, RecoveryOrder order)
     {
-        var first = new LogIndex(state.Version.Value + 1);
+        var first = new LogIndex(state.Version.Value + LostEntriesMax);
         var context = new EventContext(first, order.At, $"its host is lost for good, confirmed by {order.By}");
         var freed = state
             .Slots.Values.Where(s => s.Owner is { } owner && order.Lost.Contains(owner))

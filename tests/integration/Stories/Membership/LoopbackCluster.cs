@@ -23,7 +23,7 @@ internal sealed class LoopbackCluster : IDisposable
     private readonly TemporaryDirectory _shared = new();
     private readonly SortedDictionary<int, TemporaryDirectory> _files = [];
     private readonly SortedDictionary<int, DaemonRun> _runs = [];
-    private readonly ConcurrentDictionary<(long? Recovery, long Index), string> _digests = [];
+    private readonly ConcurrentDictionary<long, string> _digests = [];
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
     private readonly int _network = 100 + Interlocked.Increment(ref _count);
     private readonly int _port = FreePort.Next();
@@ -284,12 +284,11 @@ internal sealed class LoopbackCluster : IDisposable
         _shared.Dispose();
     }
 
-    /// <summary>Checks that all nodes have the same state at the same index. A recovery may use an index again.
-    /// </summary>
+    /// <summary>Checks that all nodes have the same state at the same index.</summary>
     private void Compare(int asked, ClusterStatus status)
     {
         var (index, digest) = (status.Cluster.Applied, status.Cluster.StateDigest);
-        var known = _digests.GetOrAdd((status.Recovery?.Generation, index), digest);
+        var known = _digests.GetOrAdd(index, digest);
         if (known != digest)
             throw new InvalidOperationException(
                 $"{Name(asked)} has the state {digest} at index {index}, another node has {known}"

@@ -44,7 +44,8 @@ public sealed class VoteHandoverStories : IDisposable
         await _cluster.UntilAtHomeAsync(3, [1, 2, 3], Test);
     }
 
-    /// <summary>n2 has been up in between, so its promises are newer than the log that it has kept.</summary>
+    /// <summary>n2 has been up in between, so its promises and its history are newer than the log that it has
+    /// kept.</summary>
     [Fact]
     public async Task Recover_TheOnlyVoterIsLostDuringAReboot_ThePatchedNodeContinues()
     {
@@ -52,7 +53,7 @@ public sealed class VoteHandoverStories : IDisposable
         await HandOverAsync(2);
         await _cluster.UntilAsync(1, "n2 is down", s => s.Nodes[1].Status == NodeStatus.Down, Test);
         _cluster.Start(2, Text);
-        await _cluster.UntilAsync(
+        var lost = await _cluster.UntilAsync(
             2,
             "n2 has a lease",
             s => s.Nodes is [_, { Status: NodeStatus.Up }, _] && s.Cluster.LeaseRemainingMs > 0,
@@ -71,12 +72,15 @@ public sealed class VoteHandoverStories : IDisposable
         await _cluster.UntilAsync(2, "n2 leads", s => s.Cluster.HasQuorum, Test);
         await DoneAsync(2, "node", "activate", "n2");
 
-        await _cluster.UntilAsync(
+        var recovered = await _cluster.UntilAsync(
             2,
             "n2 runs everything",
             s => s.Slots.All(slot => slot is { Phase: SlotPhase.Started, Owner: "n2" }),
             Test
         );
+        Assert.All(recovered.Slots, slot => Assert.True(slot.Token > lost.Cluster.Applied));
+        Assert.Equal(0, await _cluster.TerminateAsync(2, Test));
+        Assert.Empty(Directory.GetFiles(_cluster.SpoolOf(2), "*.damaged"));
     }
 
     private async Task LoseWitnessAsync()
