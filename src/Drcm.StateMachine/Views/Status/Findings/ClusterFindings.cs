@@ -294,6 +294,7 @@ internal static class ClusterFindings
                 names,
                 sentence,
                 "the votes return when all these nodes are up and no longer stand by"
+                    + (voters.Length == 1 ? "; a second vote waits for a third" : "")
             ),
         ];
     }
