@@ -16,7 +16,7 @@ public static class HistoryGaps
         known == LogIndex.None
             ? "this node's log begins with a snapshot: what came before is on the nodes that were there"
         : BeginsSolo(snapshot) ? "one of two nodes continued alone before these events were written here"
-        : BeginsRecovery(snapshot) ? "the cluster was recovered without some of its hosts"
+        : BeginsRecovery(snapshot) ? "the cluster was recovered without some of its hosts, and skipped unused numbers"
         : "the log was compacted, or this node fell far behind, before these events were written here";
 
     private static bool BeginsSolo(ClusterState state) =>

@@ -1,5 +1,6 @@
 using Drcm.Integration.Tests.Stories.Clusters;
 using Drcm.StateMachine.State;
+using Drcm.StateMachine.Views.Status.Findings;
 using Drcm.TestHosts;
 using Xunit;
 
@@ -37,7 +38,9 @@ public sealed class VoteHandoverStories : IDisposable
             _cluster.Start(patched, Text);
             await _cluster.UntilAsync(other, "it is back", s => s.Nodes[patched - 1].Status == NodeStatus.Up, Test);
             await DoneAsync(other, "node", "activate", $"n{patched}");
-            await _cluster.UntilAtHomeAsync(patched, [other], Test);
+            var status = await _cluster.UntilAtHomeAsync(patched, [other], Test);
+            var votes = Assert.Single(Health.Of(status).Findings, finding => finding.Code == "votes-handed-over");
+            Assert.EndsWith("a second vote waits for a third", votes.Remedy, StringComparison.Ordinal);
         }
         _cluster.Start(3, Text);
 
