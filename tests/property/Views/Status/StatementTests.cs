@@ -50,6 +50,7 @@ public sealed class StatementTests
     [InlineData(93, true, true)]
     [InlineData(268, true, true)]
     [InlineData(16, false, false)]
+    [InlineData(6014261, false, false)] // A stopped clock delays the check that finds an ended service.
     public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) =>
         Holds(
             new ClusterOptions

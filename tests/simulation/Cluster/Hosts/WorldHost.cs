@@ -77,6 +77,9 @@ internal sealed partial class WorldHost : INodeEffects
     /// <summary>The host's monotonic clock, which its leases use.</summary>
     public TimeSpan Clock { get; private set; } = TimeSpan.FromSeconds(100);
 
+    /// <summary>The sum of that clock's stops. They delay every timer of the host.</summary>
+    public TimeSpan ClockStoodFor { get; private set; }
+
     /// <summary>Changes with each start of the daemon.</summary>
     public long Life { get; private set; }
 
@@ -123,7 +126,9 @@ internal sealed partial class WorldHost : INodeEffects
 
     public void PassTime(TimeSpan step)
     {
-        if (!(IsFrozen && _isClockStopped))
+        if (IsFrozen && _isClockStopped)
+            ClockStoodFor += step;
+        else
             Clock += step * Rate;
     }
 

@@ -190,6 +190,7 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
             id.Kind.IsDatabase() ? CopyLookTime
             : world.Hosts[owner].Machine.HasVanished(id)
                 ? world.Definition.Nodes.First(node => node.Id == owner).CheckIntervals[id.Kind]
+                    + world.Hosts[owner].ClockStoodFor
             : TimeSpan.Zero;
         var time = Facts.StoppedFor(owner, id);
         Expect(time <= Detection + monitor, "running", status, $"{owner} has not run {id} for {Words.Span(time)}");
